@@ -12,6 +12,12 @@
 namespace wavetank {
 namespace {
 
+// As the records of all releases have them.
+constexpr const char* kNotShown = "the library has not shown them";
+constexpr const char* kNoLibraryShowsIt = "a library does not show them";
+constexpr const char* kNothingAnswered = "no operation was answered";
+constexpr const char* kCheckOfWaits = "how long clients wait";
+
 struct CountedCheck {
     Check check;
     std::size_t runs = 0;
@@ -78,7 +84,7 @@ std::string listed(const std::vector<std::string_view>& names) {
     return out;
 }
 
-std::vector<std::string> missing_in_words(const std::vector<CheckedAlike>& groups, bool only_lost) {
+std::vector<Check> missing_in(const std::vector<CheckedAlike>& groups, bool only_lost) {
     std::size_t runs = 0;
     for (const CheckedAlike& group : groups) runs += group.runs;
     const std::vector<CountedCheck> all = counted_checks(groups);
@@ -102,7 +108,41 @@ std::vector<std::string> missing_in_words(const std::vector<CheckedAlike>& group
         if (each.runs < runs) words += fmt::format(" (in {} of {} runs)", each.runs, runs);
         missing.push_back(check);
     }
-    return checks_in_words(missing);
+    return missing;
+}
+
+// A check whose name begins with `check`, and whose reason contains `reason`, can be switched on.
+// Those of one `row` share a line. All others are told with their reasons.
+struct Cure {
+    std::string_view check;
+    std::string_view reason;
+    int row;
+    std::string_view what;
+    std::string_view cure;
+};
+constexpr const char* kLook = "set them in wavetank_look";
+constexpr Cure kCures[] = {
+    {"leaders", kNotShown, 0, "leaders", kLook},
+    {"terms", kNotShown, 0, "terms", kLook},
+    {"votes", kNotShown, 0, "votes", kLook},
+    {"logs and commits", kNotShown, 1, "logs, commits", "export wavetank_entry"},
+    {"commits", kNotShown, 0, "commits", kLook},
+    {"the entries that", kNotShown, 1, "applied entries", "call wt_apply"},
+    {"that all servers end", "no server has shown", 1, "equal states", "call wt_apply"},
+    {kCheckOfHistory, kNothingAnswered, 2, "linearizability, waits", "answer clients"},
+    {"the recovery after", "does not ask for it", 2, "recovery", "write liveness { owed: true }"},
+    {kCheckOfWaits, "WT_REPLACES_USELESS_LEADERS", 3, kCheckOfWaits,
+     "promise WT_REPLACES_USELESS_LEADERS"},
+    {kCheckOfWaits, "ReplacesUselessLeaders", 3, kCheckOfWaits,
+     "set wavetank.ReplacesUselessLeaders"},
+    {"admin requests", "WT_COMPLETES_ORDERS", 4, "admin requests at the end",
+     "promise WT_COMPLETES_ORDERS"},
+    {"admin requests", "CompletesOrders", 4, "admin requests at the end",
+     "set wavetank.CompletesOrders"}};
+
+void add_once(std::string_view words, std::string* list) {
+    if (list->find(words) == list->npos)
+        *list += fmt::format("{}{}", list->empty() ? "" : ", ", words);
 }
 
 }  // namespace
@@ -138,12 +178,36 @@ std::vector<std::string> checks_in_words(const Session& session) {
     return checks_in_words(checks);
 }
 
-std::vector<std::string> checks_never_made(const Session& session) {
-    return missing_in_words(checked_alike(session), false);
+MissingChecks missing_checks(const Session& session, const std::vector<Untested>& more) {
+    std::vector<Check> missing = missing_in(checked_alike(session), false);
+    const bool is_unanswered =
+        std::ranges::count(missing, Check{kCheckOfHistory, kNothingAnswered}) > 0;
+    std::map<int, Untested> rows;
+    // The row of linearizability then names them.
+    std::erase_if(missing, [&](const Check& check) {
+        return is_unanswered && !check.is_lost && check.what == kCheckOfWaits;
+    });
+    for (const Cure& cure : kCures) {
+        const auto is_cured = [&](const Check& check) {
+            return !check.is_lost && check.what.starts_with(cure.check) &&
+                   check.missing_because.find(cure.reason) != std::string::npos;
+        };
+        if (std::erase_if(missing, is_cured) == 0) continue;
+        add_once(cure.what, &rows[cure.row].what);
+        add_once(cure.cure, &rows[cure.row].cure);
+    }
+    MissingChecks out;
+    for (const auto& [place, row] : rows) out.rows.push_back(row);
+    out.rows.insert(out.rows.end(), more.begin(), more.end());
+    std::erase_if(missing, [&](const Check& check) {
+        return !out.rows.empty() && check.missing_because.starts_with(kNoLibraryShowsIt);
+    });
+    out.sentences = checks_in_words(missing);
+    return out;
 }
 
 std::vector<std::string> checks_lost(const Session& session) {
-    return missing_in_words(checked_alike(session), true);
+    return checks_in_words(missing_in(checked_alike(session), true));
 }
 
 std::map<std::string, std::vector<std::string>> checks_never_made_by_scenario(
@@ -152,7 +216,8 @@ std::map<std::string, std::vector<std::string>> checks_never_made_by_scenario(
     for (const CheckedAlike& group : checked_alike(session))
         groups[group.scenario].push_back(group);
     std::map<std::string, std::vector<std::string>> lines;
-    for (const auto& [scenario, own] : groups) lines[scenario] = missing_in_words(own, false);
+    for (const auto& [scenario, own] : groups)
+        lines[scenario] = checks_in_words(missing_in(own, false));
     return lines;
 }
 

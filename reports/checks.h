@@ -17,8 +17,19 @@ std::vector<std::string> checks_in_words(const std::vector<Check>& checks);
 
 // The same for many runs. A check that only some have made is listed with their number.
 std::vector<std::string> checks_in_words(const Session& session);
+
+struct Untested {
+    std::string what;
+    std::string cure;  // what the user can do to test it
+};
+struct MissingChecks {
+    std::vector<Untested> rows;
+    std::vector<std::string> sentences;  // on those without a cure
+};
 // Only the checks that no run has made and some scenario always lacks, or that were turned off.
-std::vector<std::string> checks_never_made(const Session& session);
+// `more` are the last rows. Beside rows, it does not say what no library can show.
+MissingChecks missing_checks(const Session& session, const std::vector<Untested>& more);
+// The same checks, all as sentences.
 std::map<std::string, std::vector<std::string>> checks_never_made_by_scenario(
     const Session& session);
 // Only those that were lost in some run (Check::is_lost). The functions above include them.

@@ -7,6 +7,7 @@
 #include <filesystem>
 
 #include "core/base/text.h"
+#include "reports/causes.h"
 #include "reports/recorded_session.h"
 #include "reports/stored/failure_folder.h"
 #include "sim/record/oracles.h"
@@ -73,8 +74,8 @@ NextCommand stack_command(const Session& session, const RunEntry& entry) {
     const std::string gdb =
         session.traps_system_calls ? "gdb -ex 'handle SIGSYS nostop noprint'" : "gdb";
     if (hung(entry.record))
-        return {"where it hangs (Ctrl-C, then bt)", gdb + " -ex run --args " + program};
-    return {"its stack", gdb + " -batch -ex run -ex bt --args " + program};
+        return {"stack", "where it hangs (Ctrl-C, then bt)", gdb + " -ex run --args " + program};
+    return {"stack", "its stack", gdb + " -batch -ex run -ex bt --args " + program};
 }
 
 std::vector<NextCommand> commands_of_real_run(const Session& session, const RunEntry& entry) {
@@ -85,13 +86,14 @@ std::vector<NextCommand> commands_of_real_run(const Session& session, const RunE
     simulated.timeout = session.timeout;
     std::vector<NextCommand> out;
     if (std::error_code none; std::filesystem::exists(folder, none)) {
-        out = {{"what the servers did, in events of its own (also with --html FILE)",
+        out = {{"events", "what the servers did, in events of its own (also with --html FILE)",
                 fmt::format("{} replay --recorded {}", shell_quoted(session.program),
                             path_word(folder))},
-               {"their logs", fmt::format("tail {}/*.log", path_word(folder))}};
+               {"logs", "their logs", fmt::format("tail {}/*.log", path_word(folder))}};
     }
-    out.push_back({"run it again", reproduction_command(session, entry)});
-    out.push_back({"the same in the simulator", reproduction_command(simulated, entry)});
+    out.push_back({kAgainLabel, "run it again", reproduction_command(session, entry)});
+    out.push_back(
+        {"simulated", "the same in the simulator", reproduction_command(simulated, entry)});
     return out;
 }
 
@@ -125,7 +127,7 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
     const std::string options =
         (differs && session.check_determinism ? " --check-determinism" : "") +
         longer_timeout(session);
-    const NextCommand shrink{"the smallest scenario that fails like this",
+    const NextCommand shrink{"shrink", "the smallest scenario that fails like this",
                              command_line("shrink", session, entry) + options};
     const Finding* finding = first_with_event(entry.record);
     const bool recorded = is_recorded(entry);
@@ -136,18 +138,20 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
     std::vector<NextCommand> out;
     if (has_stack) out.push_back(stack_command(session, entry));
     if (died(entry.record) && finding == nullptr && !recorded) {
-        out.insert(out.begin(),
-                   {"its last events", again + " --trace trace.ndjson; tail trace.ndjson"});
-        out.insert(out.end(), {shrink, {"run it again", again}});
+        const std::string trace = again + " --trace trace.ndjson; tail trace.ndjson";
+        out.insert(
+            out.end(),
+            {{"events", "its last events", trace}, shrink, {kAgainLabel, "run it again", again}});
         return out;
     }
     const bool failed = entry.record.verdict == Verdict::Fail;
     if (failed && recorded) {
-        out.push_back({"a page with all logs", again + " --html failure.html"});
+        out.push_back({kPageLabel, "a page with all logs", again + " --html failure.html"});
     } else if (failed) {
-        out.push_back({kExplain, command_line("explain", session, entry) + options});
+        out.push_back({kPageLabel, "the faults that it needs, and a page with all logs",
+                       command_line("explain", session, entry) + options});
     }
-    out.push_back({"run it again", again});
+    out.push_back({kAgainLabel, "run it again", again});
     if (failed && !recorded) out.push_back(shrink);
     const std::string replay = replay_command_line(session, entry);
     if (finding != nullptr) {
@@ -155,12 +159,27 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
         const uint64_t last = finding == death_in(entry.record) ? event + 1 : event;
         const uint64_t from = event > kEventsBeforeFinding ? event - kEventsBeforeFinding : 1;
         const uint32_t server = server_in(*finding).value();
-        out.push_back({"what led to it", fmt::format("{} --narrate {}..{}", replay, from, last)});
+        out.push_back(
+            {"events", "what led to it", fmt::format("{} --narrate {}..{}", replay, from, last)});
         if (server != 0) {
-            out.push_back({fmt::format("server {} then", server),
+            out.push_back({"server", fmt::format("server {} then", server),
                            fmt::format("{} --until {} --server {}", replay, event, server)});
         }
     }
+    return out;
+}
+
+std::string next_commands(const Session& session) {
+    const std::vector<Cause> causes = causes_of(session);
+    if (causes.empty() && (session.selection.empty() || !session.real_runs.empty())) return "";
+    if (causes.empty()) {
+        return fmt::format("new seeds: {} run {}{} --seeds fresh\n", shell_quoted(session.program),
+                           session.selection,
+                           session.without_conformance ? " --no-conformance" : "");
+    }
+    std::string out;
+    for (const NextCommand& next : explaining_commands(session, *causes[0].runs[0]))
+        out += fmt::format("{}: {}\n", next.purpose, next.command);
     return out;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "reports/session.h"
@@ -21,12 +22,17 @@ std::string replay_command_line(const Session& session, const RunEntry& entry);
 
 // A command that may be useful to the reader of a result, and its purpose.
 struct NextCommand {
-    std::string purpose;  // for example "what led to it"
+    std::string_view label;    // for a result, for example "events"
+    std::string purpose = {};  // for example "what led to it"
     std::string command;
 };
-inline constexpr char kExplain[] = "the faults that it needs, and a page with all logs";
+inline constexpr std::string_view kPageLabel = "page";
+inline constexpr std::string_view kAgainLabel = "again";
 // The commands for a run that did not pass, the most useful one first.
 std::vector<NextCommand> explaining_commands(const Session& session, const RunEntry& entry);
+
+// For --details: those commands for the first cause, or the one for new seeds.
+std::string next_commands(const Session& session);
 
 // Text for the file next to the record: the same commands, and one that compares the digest.
 std::string reproduction_guide(const Session& session, const RunEntry& entry);

@@ -24,13 +24,14 @@
 namespace wavetank {
 namespace {
 
-constexpr std::size_t kScreenLines = 24;
+constexpr int kFailLines = 22;
+constexpr std::size_t kPassLinesOfLibrary = 7;
+constexpr std::size_t kTableColumnsInLog = 100;
 constexpr std::size_t kEvidenceLinesMax = 6;
 constexpr std::size_t kOtherCausesMax = 2;
 constexpr std::size_t kRemarkLinesMax = 4;
-constexpr std::size_t kStepLinesOnScreen = 9;
-constexpr std::size_t kStepLinesInLog = 40;
-constexpr std::size_t kStoryEventsMin = 4;  // even if they do not fit on the screen
+constexpr std::size_t kFailureLinesOnScreen = 4;
+constexpr int kStepLinesMin = 4;  // even if they do not fit on the screen
 constexpr std::string_view kIndent = "      ";
 
 double as_seconds(Duration span) {
@@ -46,8 +47,8 @@ std::string paragraph(std::string_view text, std::size_t width) {
     return out;
 }
 
-// What an oracle has found, and when: its sentence, and the states that contradict each other.
-std::string evidence(const Finding& finding, std::size_t width) {
+// What an oracle has found, and when. `is_told`: a line FAILED has the first line of its message.
+std::string finding_text(const Finding& finding, bool is_told, std::size_t width) {
     const std::string message = printable(finding.message);
     const std::vector<std::string_view> said = lines_of(message);
     std::string where = finding.oracle;
@@ -55,14 +56,14 @@ std::string evidence(const Finding& finding, std::size_t width) {
         where += fmt::format(" at {:.3f} s (event {})", static_cast<double>(finding.at.nanos) / 1e9,
                              finding.event);
     }
-    std::vector<std::string> lines =
-        wrapped(where + ": " + std::string(said.empty() ? "no message" : said[0]), width);
-    // Further lines are a table or a log, so they are not wrapped.
-    for (std::size_t i = 1; i < said.size(); ++i) lines.emplace_back(said[i]);
+    if (!is_told) where += ": " + std::string(said.empty() ? "no message" : said[0]);
+    std::vector<std::string> lines = wrapped(where, width);
     // The place of a deadlock says more than its story, and the story more than the servers'
     // states.
-    const bool has_states = finding.oracle == kLivenessRule && finding.site != kDeadlockSite;
-    if (has_states && !said.empty()) lines.resize(lines.size() - (said.size() - 1));
+    const bool has_states = (finding.oracle == kLivenessRule || finding.oracle == kServiceRule) &&
+                            finding.site != kDeadlockSite;
+    // Further lines are a table or a log, so they are not wrapped.
+    for (std::size_t i = 1; i < said.size() && !has_states; ++i) lines.emplace_back(said[i]);
     const bool has_places = finding.site == kDeadlockSite || finding.oracle == kTesterRule;
     const std::size_t most = kEvidenceLinesMax * (has_places ? 2 : 1);
     std::string out;
@@ -73,18 +74,44 @@ std::string evidence(const Finding& finding, std::size_t width) {
         out += fmt::format("{}... {} (--details shows all)\n", kIndent,
                            counted(lines.size() - most, "more line", "more lines"));
     }
-    for (const std::string& line : facts_table(finding.facts, width - 2)) {
-        out += fmt::format("{}  {}\n", kIndent, line);
-    }
     return out;
 }
 
-// Two lines for each command, so that commands have room.
-std::string commands_text(const std::vector<NextCommand>& commands) {
+std::string facts_text(const std::vector<Fact>& facts, std::size_t width) {
     std::string out;
-    for (const NextCommand& next : commands) {
-        out += fmt::format("{}{}:\n{}  {}\n", kIndent, next.purpose, kIndent, next.command);
-    }
+    for (const std::string& line : facts_table(facts, width - 2))
+        out += fmt::format("{}  {}\n", kIndent, line);
+    return out;
+}
+
+// The facts of the finding that the story lacks, and the story. `is_tight`: only the facts that a
+// library has added, such as where its threads wait, and those of a crash.
+std::string story_text(const RunRecord& record, std::size_t width, bool is_tight) {
+    const Finding* finding = main_finding(record);
+    std::vector<Fact> facts = finding == nullptr ? std::vector<Fact>() : finding->facts;
+    std::erase_if(facts, [&](const Fact& fact) {
+        const auto is_same = [&](const Fact& step) {
+            return step.who == fact.who && step.what == fact.what;
+        };
+        if (std::ranges::any_of(record.story, is_same)) return true;
+        const bool is_stuck = kind_of(finding->oracle) == RuleKind::Liveness;
+        if (fact.who == "note" || (is_stuck && fact.subject.servers.empty())) return false;
+        if (is_tight && !record.story.empty() && !died(record)) return true;
+        return std::ranges::count(record.story, fact.event, &Fact::event) > 0 &&
+               std::ranges::count(finding->facts, fact.event, &Fact::event) == 1;
+    });
+    if (record.story.empty()) return facts_text(facts, width);
+    return fmt::format("{}{}how it came about:\n{}", facts_text(facts, width), kIndent,
+                       facts_text(record.story, width));
+}
+
+std::string commands_text(const std::vector<NextCommand>& commands) {
+    std::size_t widest = 0;
+    for (const NextCommand& next : commands) widest = std::max(widest, next.label.size() + 1);
+    std::string out;
+    for (const NextCommand& next : commands)
+        out += fmt::format("{}{:<{}}  {}\n", kIndent, std::string(next.label) + ":", widest,
+                           next.command);
     return out;
 }
 
@@ -217,34 +244,44 @@ std::string evidence_of_steps(const Session& session, const ResultStyle& style) 
     return out;
 }
 
+std::string untested_text(const Session& session, const ResultStyle& style, std::size_t width) {
+    MissingChecks missing = missing_checks(session, style.untested);
+    std::string out;
+    if (!missing.rows.empty())
+        missing.rows.insert(missing.rows.begin(),
+                            {"not tested", "to test it (--details has more)"});
+    std::size_t widest = 0;
+    for (const Untested& row : missing.rows) widest = std::max(widest, row.what.size());
+    for (const Untested& row : missing.rows)
+        out += fmt::format("{}{:<{}}  {}\n", kIndent, row.what, widest, row.cure);
+    for (const std::string& line : missing.sentences) out += paragraph(line, width);
+    return out;
+}
+
 std::string passed_text(const Session& session, const ResultStyle& style, std::size_t width) {
     const bool single = session.runs.size() == 1;
-    std::string out =
-        paragraph(printable(session.story), width) + evidence_of_steps(session, style);
-    if (single && died(session.runs[0].record)) return out;  // by a known failure
-    out += single ? facts_of_run(session.runs[0].record, width) : facts_of_many(session, width);
-    if (is_of_recordings(session)) {
-        out += checks_of_recordings(session.runs[0].record, width);
-    } else {
-        for (const std::string& line : checks_never_made(session)) out += paragraph(line, width);
+    const RunEntry& first = session.runs[0];
+    const std::string story = paragraph(printable(session.story), width);
+    const std::string steps = evidence_of_steps(session, style);
+    if (single && died(first.record)) return story + steps;  // by a known failure
+    std::string checks = is_of_recordings(session) ? checks_of_recordings(first.record, width)
+                                                   : untested_text(session, style, width);
+    if (session.real_runs.empty()) {  // others do not repeat
+        checks += fmt::format("{}digest {}\n", kIndent,
+                              digest_text(single ? first.record.digest : digest_of(session)));
     }
-    if (!session.real_runs.empty()) return out;  // it does not repeat
-    out += fmt::format("{}digest {}\n", kIndent,
-                       digest_text(single ? session.runs[0].record.digest : digest_of(session)));
-    if (single) {
-        const std::string replay = replay_command_line(session, session.runs[0]);
-        return out + "\n" +
-               commands_text({style.is_outlined
-                                  ? NextCommand{"all of its steps, faults and leaders",
-                                                replay + " --only step,fault,leader"}
-                                  : NextCommand{"what happened", replay}});
-    }
-    if (session.selection.empty()) return out;
-    return out + "\n" +
-           commands_text({{"new seeds",
-                           fmt::format("{} run {}{} --seeds fresh", shell_quoted(session.program),
-                                       session.selection,
-                                       session.without_conformance ? " --no-conformance" : "")}});
+    const std::string meaning = paragraph(style.meaning, width);
+    const std::string out =
+        meaning + story + steps +
+        (single ? facts_of_run(first.record, width) : facts_of_many(session, width)) + checks;
+    // The author of a library needs the room for what was not tested.
+    const bool is_long = !session.system.empty() && lines_of(out).size() >= kPassLinesOfLibrary;
+    if (!session.real_runs.empty()) return out;
+    if (!single) return is_long ? meaning + steps + checks : out;
+    return out +
+           commands_text({{.label = style.is_outlined ? "all steps" : "events",
+                           .command = replay_command_line(session, first) +
+                                      (style.is_outlined ? " --only step,fault,leader" : "")}});
 }
 
 // For example "29 runs; the shortest is storm, seed 30".
@@ -256,10 +293,7 @@ std::string runs_of(const Cause& cause) {
         printable(shortest.scenario), shortest.seed);
 }
 
-// `left_out`: the number of events at the beginning of the story that are not shown.
-std::string first_cause_text(const Session& session, const Cause& cause, std::size_t left_out,
-                             StepsRoom steps) {
-    const std::size_t width = steps.columns;
+std::string rule_text(const Cause& cause, std::size_t width) {
     const RunEntry& run = *cause.runs[0];
     const std::string own = failed_story(run.record);
     const std::string rule = is_recorded(run) && cause.oracle == kDeterminismRule
@@ -277,34 +311,22 @@ std::string first_cause_text(const Session& session, const Cause& cause, std::si
                 width);
         }
     }
-    if (session.runs.size() > 1) out += paragraph(runs_of(cause), width);
-    if (const Finding* finding = main_finding(run.record)) out += "\n" + evidence(*finding, width);
-    const std::string table = steps_table(run.record, steps);
-    if (!table.empty()) out += "\n" + indented(table, kIndent);
-    const std::vector<Fact> story(run.record.story.begin() + static_cast<std::ptrdiff_t>(left_out),
-                                  run.record.story.end());
-    if (!story.empty()) {
-        const std::string more =
-            fmt::format(" (explain shows {} before this)", counted(left_out, "event", "events"));
-        out += fmt::format("\n{}how it came about{}:\n", kIndent, left_out == 0 ? "" : more);
-    }
-    for (const std::string& line : facts_table(story, width - 2)) {
-        out += fmt::format("{}  {}\n", kIndent, line);
-    }
     return out;
 }
 
-// Puts as many commands between the texts as the screen has room for, and at least one.
-std::string with_commands(const std::string& before, std::vector<NextCommand> commands,
-                          const std::string& after, std::size_t room) {
-    const auto whole = [&] { return before + "\n" + commands_text(commands) + after; };
-    while (commands.size() > 1 && lines_of(whole()).size() > room) commands.pop_back();
-    std::string text = whole();
-    for (std::size_t at = 0;
-         lines_of(text).size() > room && (at = text.find("\n\n")) != text.npos;) {
-        text.erase(at, 1);
+// The most useful command, and the one that repeats the run. `explain` has those that go further.
+std::vector<NextCommand> two_commands(const Session& session, const RunEntry& run,
+                                      bool is_explained) {
+    std::vector<NextCommand> all = explaining_commands(session, run);
+    if (is_explained) {
+        std::erase_if(all, [](const NextCommand& next) {
+            return next.label == kPageLabel || next.label == kAgainLabel;
+        });
     }
-    return text;
+    const auto again = std::ranges::find(all, kAgainLabel, &NextCommand::label);
+    if (again != all.end() && again != all.begin()) return {all.front(), *again};
+    all.resize(std::min<std::size_t>(all.size(), 2));
+    return all;
 }
 
 std::string other_causes_text(const Session& session, std::span<const Cause> causes, bool all) {
@@ -337,6 +359,65 @@ std::string failing_files_text(const Session& session, std::span<const Cause> ca
     return out;
 }
 
+// The whole result, from the lines of its `head` to those of its `notes` and its commands.
+std::string failed_text(const Session& session, const std::vector<Cause>& causes,
+                        const ResultStyle& style, const std::string& head, std::string notes) {
+    const std::size_t width = style.columns - kIndent.size();
+    const std::size_t table_width = style.is_log ? kTableColumnsInLog - kIndent.size() : width;
+    const RunEntry& run = *causes[0].runs[0];
+    const Finding* finding = main_finding(run.record);
+    std::vector<FailedSeeds> failed;
+    if (style.names_files && session.planned != 1) failed = failed_seeds_of(session);
+    // A single line FAILED is part of the description.
+    const bool is_sole = failed.size() == 1;
+    std::string before =
+        head + (is_sole ? failure_lines(failed) : "") + rule_text(causes[0], width);
+    if (!is_sole)
+        notes.insert(0, failure_lines(failed, style.is_log ? SIZE_MAX : kFailureLinesOnScreen));
+    if (causes[0].runs.size() > 1 || (session.runs.size() > 1 && !is_sole))
+        before += paragraph(runs_of(causes[0]), width);
+    if (finding != nullptr) {
+        const bool is_told = is_sole && failed[0].message == first_line_of(finding->message);
+        before += finding_text(*finding, is_told, width);
+    }
+    const std::string commands = commands_text(two_commands(session, run, style.is_explained));
+    const std::string others =
+        is_of_recordings(session)
+            ? checks_of_recordings(run.record, width)
+            : other_causes_text(session, std::span(causes).subspan(1), style.is_log);
+    const auto room_beside = [&](const std::string& story) {
+        const std::size_t taken = screen_lines(before + story + "\n" + commands + notes,
+                                               style.is_log ? SIZE_MAX / 2 : style.columns);
+        return kFailLines - static_cast<int>(taken);
+    };
+    std::string story = story_text(run.record, table_width, false);
+    if (room_beside(story) < 0) story = story_text(run.record, table_width, true);
+    const auto room = static_cast<std::size_t>(std::max(room_beside(story), kStepLinesMin));
+    return before + indented(steps_table(run.record, {table_width, room}), kIndent) + story +
+           (room_beside(story) < 0 ? "" : "\n") +
+           (others.empty() ? notes + commands : commands + "\n" + others + notes);
+}
+
+std::string head_text(const Session& session, const std::vector<Cause>& causes,
+                      const ResultStyle& style) {
+    const std::size_t width = style.columns - kIndent.size();
+    const bool may_mislead = session.only_seed != 0;
+    std::string head = may_mislead ? only_seed_headline(session) : headline(session, causes);
+    std::string raft = session.real_runs.empty() ? session.system : "";
+    if (!style.libraries.empty())
+        raft += fmt::format("{}failures of {}", raft.empty() ? "" : " and ",
+                            fmt::join(style.libraries, ", "));
+    if (!raft.empty()) head += "; with " + printable(raft);
+    if (style.left_out > 0) head += fmt::format("; {} left out", style.left_out);
+    // In the brief form, the headline is a single line, so that scripts can search it. "UNKNOWN" is
+    // three characters longer than the indentation.
+    return verdict_word(verdict_of(session), style.colour) + "  " +
+           (style.brief || may_mislead || !raft.empty()
+                ? head + "\n"
+                : paragraph(head, width - 3).substr(kIndent.size())) +
+           paragraph(missing_runs(session), width);
+}
+
 }  // namespace
 
 std::string verdict_word(Verdict verdict, bool colour) {
@@ -353,70 +434,28 @@ std::string headline_of(const Session& session) {
     return headline(session, causes_of(session));
 }
 
-static std::string text_of_verdict(const Session& session, const ResultStyle& style) {
-    const std::vector<Cause> causes = causes_of(session);
-    const Verdict verdict = verdict_of(session);
-    const std::size_t width = style.columns - kIndent.size();
-    const bool may_mislead = session.only_seed != 0;
-    std::string head = may_mislead ? only_seed_headline(session) : headline(session, causes);
-    std::string raft = session.real_runs.empty() ? session.system : "";
-    if (!style.libraries.empty())
-        raft += fmt::format("{}failures of {}", raft.empty() ? "" : " and ",
-                            fmt::join(style.libraries, ", "));
-    if (!raft.empty()) head += "; with " + printable(raft);
-    // In the brief form, the headline is a single line, so that scripts can search it. "UNKNOWN" is
-    // three characters longer than the indentation.
-    std::string out = verdict_word(verdict, style.colour) + "  ";
-    out += style.brief || may_mislead || !raft.empty()
-               ? head + "\n"
-               : paragraph(head, width - 3).substr(kIndent.size());
-    const std::string missing = missing_runs(session);
-    if (!missing.empty()) out += paragraph(missing, width);
-    if (causes.empty() && verdict_with(Verdict::Pass, session.file_results) != Verdict::Pass)
-        return style.brief ? out : out + evidence_of_steps(session, style);
-    if (causes.empty() && verdict == Verdict::Fail)
-        return out +
-               paragraph("a known failure is gone, and --strict-known does not allow that", width);
-    if (style.brief && style.names_files) return out + failing_files_text(session, causes);
-    if (style.brief) return out + other_causes_text(session, causes, true);
-    if (causes.empty())
-        return session.runs.empty() ? out : out + passed_text(session, style, width);
-    const RunEntry& run = *causes[0].runs[0];
-    std::vector<NextCommand> commands = explaining_commands(session, run);
-    if (style.is_explained) {
-        std::erase_if(commands, [](const NextCommand& next) { return next.purpose == kExplain; });
-        commands.resize(std::min<std::size_t>(commands.size(), 1));  // more text follows
-    }
-    const std::string others =
-        is_of_recordings(session)
-            ? checks_of_recordings(run.record, width)
-            : other_causes_text(session, std::span(causes).subspan(1), style.is_log);
-    const StepsRoom steps{width, style.is_log ? kStepLinesInLog : kStepLinesOnScreen};
-    const std::string table = steps_table(run.record, steps);
-    const std::size_t taken =
-        style.lines_after + screen_lines(table, width) - lines_of(table).size();
-    const std::size_t room = style.is_log || is_of_recordings(session)
-                                 ? SIZE_MAX
-                                 : kScreenLines - std::min(taken, kScreenLines);
-    for (std::size_t left_out = 0;; ++left_out) {
-        const std::string text =
-            with_commands(out + first_cause_text(session, causes[0], left_out, steps), commands,
-                          others.empty() ? "" : "\n" + others, room);
-        const bool may_leave_out =
-            !style.is_explained && run.record.story.size() > left_out + kStoryEventsMin;
-        if (lines_of(text).size() <= room || !may_leave_out) return text;
-    }
-}
-
 std::string result_text(const Session& session, const ResultStyle& style) {
+    const std::vector<Cause> causes = causes_of(session);
+    const std::size_t width = style.columns - kIndent.size();
     const bool is_strict =
         std::ranges::count(session.file_results, FileResult::Kind::Note, &FileResult::kind) > 0;
-    const std::string known =
+    const std::size_t remarks_max = causes.empty() ? kRemarkLinesMax : 1;
+    const std::string notes =
         result_lines(session.file_results, style.brief) + session.known.lines() +
-        remark_lines(session, style.brief || is_strict ? SIZE_MAX : kRemarkLinesMax);
-    ResultStyle rest = style;
-    rest.lines_after += lines_of(known).size();
-    return text_of_verdict(session, rest) + known;
+        remark_lines(session, style.brief || is_strict ? SIZE_MAX : remarks_max) + style.notes;
+    std::string out = head_text(session, causes, style);
+    if (!causes.empty() && !style.brief) return failed_text(session, causes, style, out, notes);
+    if (!causes.empty()) {
+        out += style.names_files ? failing_files_text(session, causes)
+                                 : other_causes_text(session, causes, true);
+    } else if (verdict_with(Verdict::Pass, session.file_results) != Verdict::Pass) {
+        if (!style.brief) out += evidence_of_steps(session, style);
+    } else if (verdict_of(session) == Verdict::Fail) {
+        out += paragraph("a known failure is gone, and --strict-known does not allow that", width);
+    } else if (!style.brief && !session.runs.empty()) {
+        out += passed_text(session, style, width);
+    }
+    return out + notes;
 }
 
 }  // namespace wavetank

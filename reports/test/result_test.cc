@@ -61,26 +61,32 @@ TEST(Result, AFailureIsTheRuleTheEvidenceAndTheCommand) {
             ": 31 failed, 3 causes\n"
             "      safety: An entry is committed only when a majority has it on disk.\n"
             "      29 runs; the shortest is storm, seed 17\n"
-            "\n"
             "      durable quorum at 1.235 s (event 553): server 3 commits another entry than\n"
             "      the cluster\n"
             "        cluster   committed entry 2 of term 2                   event 480\n"
             "        server 3  commits entry 2 of term 1, which has another  event 553\n"
             "                  content than that\n"));
     EXPECT_THAT(text,
-                HasSubstr("wavetank replay 17 scenarios/storm.textproto --narrate 513..553\n"));
-    EXPECT_THAT(text, HasSubstr("wavetank explain 17 scenarios/storm.textproto\n"));
+                HasSubstr("      page:   wavetank explain 17 scenarios/storm.textproto\n"
+                          "      again:  wavetank run scenarios/storm.textproto --seed 17\n\n"));
     EXPECT_THAT(text, HasSubstr("crash: storm, seed 90 (safety)\n"));
     EXPECT_LE(lines_of(text).size(), 24u);
 }
 
-TEST(Result, ALongStoryLeavesRoomForTheMostUsefulCommand) {
+TEST(Result, ExplainHasTheCommandsThatGoFurther) {
+    const std::string text = result_text(failing_session(), {.is_explained = true});
+    EXPECT_THAT(text, Not(HasSubstr("wavetank explain")));
+    EXPECT_THAT(text, HasSubstr("wavetank shrink 17 "));
+    EXPECT_THAT(text,
+                HasSubstr("wavetank replay 17 scenarios/storm.textproto --narrate 513..553\n"));
+}
+
+TEST(Result, AFactThatTheStoryHasIsNotRepeated) {
     Session session = failing_session();
-    for (RunEntry& run : session.runs) run.record.story.assign(7, {"server 1", "crashes", 5});
+    for (RunEntry& run : session.runs) run.record.story = {{"server 3", "commits entry 2", 553}};
     const std::string text = result_text(session, {});
-    EXPECT_THAT(text, HasSubstr("wavetank explain 17"));
-    EXPECT_LE(lines_of(text).size(), 24u);
-    EXPECT_EQ(result_text(session, {.is_explained = true}).find("wavetank explain"), text.npos);
+    EXPECT_THAT(text, HasSubstr("committed entry 2 of term 2"));
+    EXPECT_THAT(text, Not(HasSubstr("another content")));
 }
 
 TEST(Result, ALogHasEveryCause) {
@@ -165,6 +171,21 @@ TEST(Result, TheServerToShowIsThatOfTheSubject) {
     EXPECT_THAT(reproduction_guide({}, entry), testing::HasSubstr("--until 553 --server 2\n"));
 }
 
+TEST(Result, AMissingCheckHasItsCureOrItsReason) {
+    Session session;
+    session.planned = 1;
+    RunEntry entry = run_entry("storm", 1, Verdict::Pass);
+    entry.record.checks = {{"votes", "the library has not shown them"},
+                           {"races", "nobody looked"},
+                           {"terms", "the library has not shown them", true}};
+    add_run(session, std::move(entry));
+    complete(session, {});
+    const std::string text = result_text(session, {});
+    EXPECT_THAT(text, HasSubstr("      votes       set them in wavetank_look\n"));
+    EXPECT_THAT(text, HasSubstr("did not check races, because nobody looked."));
+    EXPECT_THAT(text, HasSubstr("did not check terms, because"));
+}
+
 TEST(Result, LongEvidenceIsCut) {
     Session session;
     session.planned = 1;
@@ -197,9 +218,7 @@ TEST(Result, WhatPassedIsAFewFacts) {
               "      308 client operations ok; longest outage 301 ms\n"
               "      2 elections, 1 crash, log committed up to index 0\n"
               "      digest 000000000000abc1\n"
-              "\n"
-              "      what happened:\n"
-              "        wavetank replay 1 scenarios/storm.textproto\n");
+              "      events:  wavetank replay 1 scenarios/storm.textproto\n");
     EXPECT_THAT(result_text(session, {.colour = true}), StartsWith("\x1b[1;32mPASS\x1b[0m  storm"));
     EXPECT_EQ(lines_of(result_text(session, {.brief = true})).size(), 1u);
 }

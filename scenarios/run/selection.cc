@@ -155,10 +155,8 @@ std::optional<Error> leave_out(const Engine& engine, const Selection& selection,
     });
     if (files->empty()) return Error{fmt::format("nothing can run here: {}", example)};
     if (files->size() == all) return std::nullopt;
-    const std::string words =
-        fmt::format("{} of {} scenarios are left out (run --details names them); for example, {}",
-                    all - files->size(), all, example);
-    for (const std::string& line : wrapped(words, kScreenColumns)) out->left_out += line + "\n";
+    out->unfit = all - files->size();
+    out->unfit_words = fmt::format("{} of {} scenarios are left out", out->unfit, all);
     return std::nullopt;
 }
 

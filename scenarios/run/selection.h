@@ -60,7 +60,9 @@ struct Selected {
 struct SelectedScenarios {
     std::vector<Selected> scenarios;  // at least one
     std::string head;                 // describes the selection
-    std::string left_out;  // how many scenarios and other files were left out; usually empty
+    std::string left_out;             // lines on other files, and on what --filter has left out
+    std::size_t unfit = 0;            // scenarios that the system cannot run
+    std::string unfit_words = {};     // "12 of 24 scenarios are left out"
     KnownFailures known = {};
     std::vector<FileResult> skipped = {};
 };

@@ -325,6 +325,8 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
     }
     const int code =
         report_hunt(program, runner, request.value(), hunt, results.value(), std::move(session));
+    if (selected.value().unfit > 0)
+        program.out << selected.value().unfit_words << "; 'run --details' says what they need\n";
     program.out << selected.value().left_out;
     return runner.signal() != 0 ? kExitSignal + runner.signal() : code;
 }

@@ -129,13 +129,13 @@ std::string note_on_folders(const Session& session) {
     if (causes.empty()) return "";
     // That of the run that the result describes.
     const std::string page = page_of_failure(session, causes[0].runs[0]->record);
-    std::string out;
-    if (!page.empty() && std::filesystem::exists(page)) out = page + " shows it in a browser\n";
+    const bool has_page = !page.empty() && std::filesystem::exists(page);
+    const std::string out = has_page ? page + " shows it; " : "";
     const VerdictCounts counts = count_verdicts(session);
     const uint64_t all = counts.failed + counts.unknown;
     const uint64_t kept = session.kept_failures ? session.kept_failures->size() : all;
-    if (kept == all)
-        return out + session.failures + " has a folder for each run that did not pass\n";
+    if (has_page && kept == all) return out + "each run that did not pass has such a folder\n";
+    if (kept == all) return session.failures + " has a folder for each run that did not pass\n";
     return out + fmt::format("{} has folders for {} of these {} runs (--keep)\n", session.failures,
                              kept, all);
 }

@@ -53,7 +53,7 @@ class UnfinishedFailures {
     std::map<std::pair<Verdict, std::string>, uint64_t> runs_by_cause_;
 };
 
-// Lines that say where the folders and the first page are; empty if all runs have passed.
+// A line that says where the folders and the first page are; empty if all runs have passed.
 std::string note_on_folders(const Session& session);
 
 }  // namespace wavetank

@@ -12,6 +12,7 @@
 #include "core/base/output_file.h"
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
+#include "core/process/signal_guard.h"
 #include "reports/causes.h"
 #include "reports/checks.h"
 #include "reports/ci/overview_page.h"
@@ -27,17 +28,18 @@
 #include "sim/record/run_end.h"
 #include "tools/wavetank/simulate/kept_failures.h"
 #include "tools/wavetank/simulate/progress_line.h"
-#include "tools/wavetank/simulate/runner_options.h"
 
 namespace wavetank {
 namespace {
-
-constexpr std::size_t kFailureLinesOnScreen = 4;
 
 std::vector<std::string> all_marks() {
     std::set<std::string> names;
     for (const SometimesMark* mark : sometimes_marks()) names.insert(mark->name);
     return {names.begin(), names.end()};
+}
+
+bool lacks_admin_requests(const SystemSetup& system) {
+    return !system.empty() && !system.can().admin_requests && !system.can().shows_only_applied;
 }
 
 }  // namespace
@@ -48,6 +50,8 @@ RunSession::RunSession(const Program& program, Runner& runner, RunRequest reques
       runner_(runner),
       request_(std::move(request)),
       head_(std::move(selected.head)),
+      unfit_(selected.unfit),
+      unfit_words_(std::move(selected.unfit_words)),
       scenarios_(std::move(selected.scenarios)),
       plan_(scenarios_, chosen_seeds(request_)),
       session_(session_from_now(runner)),
@@ -454,53 +458,78 @@ std::optional<std::string> RunSession::write_reports() {
     return problem;
 }
 
+ResultStyle RunSession::style_of_result() const {
+    ResultStyle style{.colour = program_.out_has_colour,
+                      .brief = request_.quiet,
+                      .names_files = true,
+                      .is_log = program_.out_width == 0 || request_.quiet,
+                      .columns = text_columns(program_),
+                      .libraries = runner_.libraries_of_files(),
+                      .left_out = unfit_,
+                      .notes = notes_};
+    // A file that runs has said itself what it tests.
+    if (lacks_admin_requests(runner_.engine().system()) && (request_.selection.swarm || unfit_ > 0))
+        style.untested.push_back({"members, transfers, lost disks", "export wavetank_order"});
+    if (unfit_ > 0) style.untested.push_back({unfit_words_, "--details says what each one needs"});
+    const auto is_saved = [](const Selected& each) { return each.recorded_seed.has_value(); };
+    if (std::ranges::all_of(scenarios_, is_saved) && !request_.has_seeds && !request_.budget &&
+        !request_.is_shard && !session_.interrupted && session_.known.passed() == 0) {
+        style.meaning =
+            scenarios_.size() == 1
+                ? "The saved failure does not occur any more."
+                : fmt::format("None of the {} saved failures occurs any more.", scenarios_.size());
+    }
+    return style;
+}
+
 void RunSession::print_result() {
     const std::string coverage = request_.coverage ? coverage_text(session_) : "";
-    // A failure needs the whole screen. What was checked matters most if nothing was found.
-    const bool has_room = request_.details || verdict_of(session_) != Verdict::Fail;
-    if (!runner_.engine().system().empty() && !request_.quiet && has_room) {
-        notes_ += system_note(runner_.engine().system(), text_columns(program_));
-    }
-    if (request_.quiet && !request_.details && verdict_of(session_) == Verdict::Pass) {
+    if (request_.quiet && verdict_of(session_) == Verdict::Pass) {
         for (const std::string& line : checks_lost(session_)) notes_ += line + "\n";
     }
     if (!request_.details) {
-        const bool is_log = program_.out_width == 0 || request_.quiet;
-        if (!is_single() && !request_.quiet) {
-            notes_ = failure_lines(failed_seeds_of(session_),
-                                   is_log ? SIZE_MAX : kFailureLinesOnScreen) +
-                     notes_;
-        }
-        program_.out << result_text(session_, {.colour = program_.out_has_colour,
-                                               .brief = request_.quiet,
-                                               .names_files = true,
-                                               .lines_after = lines_of(notes_).size(),
-                                               .is_log = is_log,
-                                               .columns = text_columns(program_),
-                                               .libraries = runner_.libraries_of_files()})
-                     << notes_ << coverage << std::flush;
+        program_.out << result_text(session_, style_of_result()) << coverage << std::flush;
         return;
     }
+    if (!session_.system.empty()) notes_ += "with " + printable(session_.system) + "\n";
+    if (lacks_admin_requests(runner_.engine().system()))
+        notes_ += "members, transfers and lost disks are not tested; export wavetank_order\n";
     const bool whole = is_single() && session_.runs.size() == 1 &&
                        verdict_of(session_) == session_.runs[0].record.verdict;
     program_.out << result_lines(session_.file_results) << remark_lines(session_)
-                 << session_.known.lines() << notes_ << coverage
+                 << session_.known.lines() << notes_ << coverage << next_commands(session_)
                  << (whole ? run_summary(session_, session_.runs[0]) : session_summary(session_))
                  << std::flush;
 }
 
 std::optional<Error> RunSession::make_runs() {
+    const auto folder_of = [this](const RunTask& task) {
+        return failure_folder(request_.out_directory, {scenarios_[task.file].name, task.seed});
+    };
+    std::set<std::string> begun;  // new folders, which a worker may be writing
+    const bool writes = !request_.out_directory.empty() && repeats();
+    std::error_code none;
     std::optional<Error> error = runner_.run_all(
-        {.next = [this]() -> std::optional<RunTask> {
+        {.next = [&]() -> std::optional<RunTask> {
              if (request_.stop_on_failure && counts_.failed > 0) return std::nullopt;
-             return plan_.next(time_is_up());
+             const std::optional<RunTask> task = plan_.next(time_is_up());
+             if (task && writes && !std::filesystem::exists(folder_of(*task), none))
+                 begun.insert(folder_of(*task));
+             return task;
          },
          .job =
              [this](const RunTask& task) {
                  return job_of(task, writes_files_at_once({scenarios_[task.file].name, task.seed}));
              },
-         .done = [this](RunOutcome result) { take(std::move(result)); },
+         .done =
+             [&](RunOutcome result) {
+                 if (writes) begun.erase(folder_of(result.task));
+                 take(std::move(result));
+             },
          .tick = [this] { show_progress(); }});
+    for (const std::string& folder : begun) {
+        if (!has_record(folder)) std::filesystem::remove_all(folder, none);
+    }
     session_.wall =
         nanoseconds(std::chrono::nanoseconds(std::chrono::steady_clock::now() - started_).count());
     return error;
@@ -548,6 +577,8 @@ std::optional<Error> RunSession::merge_runs() {
 }
 
 int RunSession::run() {
+    // Also between the runs and after them, so that no folder or report is left half written.
+    const SignalGuard signals(SignalGuard::Second::Ends);
     print_head();
     const bool merges = !request_.merged_directory.empty();
     const std::optional<Error> error = merges ? merge_runs() : make_runs();

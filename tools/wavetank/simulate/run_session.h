@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/result.h"
 #include "reports/session.h"
 #include "reports/stored/failure_folder.h"
 #include "scenarios/run/early_failures.h"
@@ -38,6 +39,7 @@ class RunSession {
     bool is_single() const { return session_.planned == 1; }
     std::string seeds_line() const;
     void print_head();
+    ResultStyle style_of_result() const;
     void print_result();
     bool time_is_up() const;
     // False on real servers: nothing is learned from making a run again.
@@ -70,6 +72,8 @@ class RunSession {
     Runner& runner_;
     const RunRequest request_;
     const std::string head_;
+    const std::size_t unfit_;  // see SelectedScenarios
+    const std::string unfit_words_;
     const std::vector<Selected> scenarios_;
     std::map<std::string, uint32_t> numbers_;  // of the scenarios, by their printable names
     RunPlan plan_;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <thread>
 
@@ -13,6 +14,7 @@
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/option_names.h"
+#include "tools/wavetank/simulate/progress_line.h"
 
 namespace wavetank {
 namespace {
@@ -109,39 +111,14 @@ Result<int> show_with_runner(const Program& program, const Arguments& arguments,
 }
 
 TrialLimits shown_trials(const Program& program, Duration budget) {
-    const auto show = [&program](const std::string& figures) {
-        if (program.err_is_terminal) program.err << "\r\x1b[K" << figures << std::flush;
+    const auto line =
+        std::make_shared<ProgressLine>(program.err, program.err_is_terminal, 0, budget);
+    const auto show = [line, budget](const std::string& figures) {
+        if (figures.empty()) return line->clear();
+        line->show(fmt::format("searching: {} of at most {}; Ctrl-C keeps the best result", figures,
+                               rounded(budget)));
     };
     return {.budget = budget, .show = show};
-}
-
-std::string system_note(const SystemSetup& system, std::size_t columns) {
-    const Capabilities can = system.can();
-    const char* outside = !can.uses_our_machine
-                              ? "linearizability, progress after the faults, crashes"
-                              : "linearizability, acknowledged writes, equal state machines, one "
-                                "leader per term, progress after the faults, crashes";
-    const char* inside = "";
-    if (can.shows_log) {
-        inside =
-            ". From inside, Wavetank checks terms, logs and commits, and votes if the library "
-            "shows them";
-    } else if (can.uses_our_machine && !can.shows_only_applied) {
-        inside =
-            ". From inside, Wavetank checks terms and votes if wavetank_look shows them. If the "
-            "library exports "
-            "wavetank_entry, its logs and commits are checked, too";
-    }
-    std::string out = fmt::format("servers of {}\n", printable(system.library));
-    const auto add = [&](const std::string& text) {
-        for (const std::string& line : wrapped(text, columns)) out += line + "\n";
-    };
-    add(fmt::format("These properties can be checked from outside: {}{}.", outside, inside));
-    if (!can.admin_requests && !can.shows_only_applied) {
-        add("Membership changes, lost disks and leadership transfers are not tested, because the "
-            "library does not export wavetank_order.");
-    }
-    return out;
 }
 
 }  // namespace wavetank

@@ -28,10 +28,7 @@ Result<int> run_with_runner_and_json(const Program& program, const Arguments& ar
 Result<int> show_with_runner(const Program& program, const Arguments& arguments,
                              const CommandFunction& command);
 
-// The limits of a search whose progress is shown on the terminal.
+// The limits of a search whose progress is shown.
 TrialLimits shown_trials(const Program& program, Duration budget = TrialLimits().budget);
-
-// What is checked in such runs, for people.
-std::string system_note(const SystemSetup& system, std::size_t columns);
 
 }  // namespace wavetank

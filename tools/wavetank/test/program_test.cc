@@ -74,7 +74,9 @@ TEST_F(ProgramTest, TheResultComesFirst) {
     const Ended failed = wavetank("run bad.textproto --seeds 1..4");
     EXPECT_THAT(failed.out, StartsWith("FAIL  bad, 4 seeds (1..4), 4 runs in "));
     EXPECT_THAT(failed.out, HasSubstr("At most one server wins an election in a term."));
-    EXPECT_THAT(failed.out, HasSubstr("  wavetank replay 3 bad.textproto --narrate 1..7\n"));
+    EXPECT_THAT(failed.out, HasSubstr("  wavetank explain 3 bad.textproto\n"));
+    EXPECT_THAT(wavetank("run bad.textproto --seeds 1..4 --details").out,
+                HasSubstr(" wavetank replay 3 bad.textproto --narrate 1..7\n"));
     EXPECT_EQ(failed.err, "") << "a failure is told once";
     EXPECT_THAT(wavetank("replay 3 bad.textproto").out, StartsWith("FAIL  bad, seed 3"));
 }

@@ -105,9 +105,10 @@ new_process() {
     ends 0 run calm.textproto --system ./real.so --seed 16  # it is repeated, but only in its process
     ends 1 run calm.textproto --system ./real.so --seed 3 --check-determinism --out failures
     says 'new process'
-    says 'shrink 3 .* --check-determinism'
+    says 'explain 3 .* --check-determinism'
     ends 0 explain 3 calm.textproto --system ./real.so --check-determinism
     says '^FAIL '
+    says 'shrink 3 .* --check-determinism'
     ends 1 run failures
     ends 1 run failures --system ./real.so
     ends 0 run failures --system "$good"
