@@ -357,14 +357,16 @@ Result<std::string> plot_over(Axis axis, const ThroughputSession& session,
 // True if the payloads differ, and no line over the throughput would have a second point.
 bool is_table_of_payloads(const std::vector<ThroughputRow>& rows,
                           const std::vector<Group>& groups) {
-    const auto differs = [&](const ThroughputRow& row) {
-        return row.cell.payload_bytes != rows[0].cell.payload_bytes;
-    };
+    std::map<uint64_t, uint64_t> messages;  // by payload; lines over it cannot tell two apart
+    for (const ThroughputRow& row : rows) {
+        const ThroughputCell& cell = row.cell;
+        if (messages.emplace(cell.payload_bytes, cell.messages).first->second != cell.messages)
+            return false;
+    }
     const auto is_point = [](const Line& line) {
         return line.rows.size() < 2 && line.slow.empty();
     };
-    return std::ranges::any_of(rows, differs) &&
-           std::ranges::all_of(groups, [&](const Group& group) {
+    return messages.size() > 1 && std::ranges::all_of(groups, [&](const Group& group) {
                return std::ranges::all_of(group.lines, is_point);
            });
 }
