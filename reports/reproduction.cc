@@ -171,7 +171,7 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
 
 std::string next_commands(const Session& session) {
     const std::vector<Cause> causes = causes_of(session);
-    if (causes.empty() && (session.selection.empty() || !session.real_runs.empty())) return "";
+    if (causes.empty() && (session.planned == 1 || !session.real_runs.empty())) return "";
     if (causes.empty()) {
         return fmt::format("new seeds: {} run {}{} --seeds fresh\n", shell_quoted(session.program),
                            session.selection,

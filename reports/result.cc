@@ -31,6 +31,7 @@ constexpr std::size_t kEvidenceLinesMax = 6;
 constexpr std::size_t kOtherCausesMax = 2;
 constexpr std::size_t kRemarkLinesMax = 4;
 constexpr std::size_t kFailureLinesOnScreen = 4;
+constexpr int kStepLinesOnScreen = 9;
 constexpr int kStepLinesMin = 4;  // even if they do not fit on the screen
 constexpr std::string_view kIndent = "      ";
 
@@ -95,8 +96,9 @@ std::string story_text(const RunRecord& record, std::size_t width, bool is_tight
         };
         if (std::ranges::any_of(record.story, is_same)) return true;
         const bool is_stuck = kind_of(finding->oracle) == RuleKind::Liveness;
-        if (fact.who == "note" || (is_stuck && fact.subject.servers.empty())) return false;
-        if (is_tight && !record.story.empty() && !died(record)) return true;
+        if (fact.who == "note" || died(record) || (is_stuck && fact.subject.servers.empty()))
+            return false;
+        if (is_tight && !record.story.empty()) return true;
         return std::ranges::count(record.story, fact.event, &Fact::event) > 0 &&
                std::ranges::count(finding->facts, fact.event, &Fact::event) == 1;
     });
@@ -392,7 +394,8 @@ std::string failed_text(const Session& session, const std::vector<Cause>& causes
     };
     std::string story = story_text(run.record, table_width, false);
     if (room_beside(story) < 0) story = story_text(run.record, table_width, true);
-    const auto room = static_cast<std::size_t>(std::max(room_beside(story), kStepLinesMin));
+    const auto room = static_cast<std::size_t>(std::clamp(
+        room_beside(story), kStepLinesMin, style.is_log ? kFailLines : kStepLinesOnScreen));
     return before + indented(steps_table(run.record, {table_width, room}), kIndent) + story +
            (room_beside(story) < 0 ? "" : "\n") +
            (others.empty() ? notes + commands : commands + "\n" + others + notes);

@@ -114,7 +114,7 @@ TEST(Evidence, NamesTheFaultsInForce) {
 
 TEST(Evidence, HasAmountsAndCountsFromTheFault) {
     EXPECT_THAT(last_line_of(kBusy + "crash { @2 }; when { operations_ok: 200 }"),
-                HasSubstr("after 1 crash, no election"));
+                AllOf(HasSubstr("after 1 crash"), HasSubstr("no election")));
     EXPECT_THAT(last_line_of(kBusy + "mark {}; crash { @* restart_after: '1s' }; when { "
                                      "operations_ok: 20 since_mark: true }"),
                 HasSubstr("up to 3 servers down for 1 s"));

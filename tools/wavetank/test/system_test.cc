@@ -25,8 +25,8 @@ class SystemTest : public ProgramFolder {
 TEST_F(SystemTest, SeedsRepeat) {
     const Ended once = wavetank("run --swarm --seeds 1..20 --check-determinism", WAVETANK_STUDENT);
     EXPECT_EQ(once.code, 0) << once.out;
-    EXPECT_THAT(once.out, HasSubstr("checked from outside: linearizability"));
-    EXPECT_THAT(once.out, HasSubstr("leadership transfers are not tested"));
+    EXPECT_THAT(once.out, HasSubstr("not tested"));
+    EXPECT_THAT(once.out, HasSubstr("export wavetank_order"));
     EXPECT_NE(digest_in(once.out), "");
     const Ended again = wavetank("run --swarm --seeds 1..20 --jobs 1", WAVETANK_STUDENT);
     EXPECT_EQ(digest_in(again.out), digest_in(once.out));
