@@ -471,9 +471,13 @@ ResultStyle RunSession::style_of_result() const {
     if (lacks_admin_requests(runner_.engine().system()) && (request_.selection.swarm || unfit_ > 0))
         style.untested.push_back({"members, transfers, lost disks", "export wavetank_order"});
     if (unfit_ > 0) style.untested.push_back({unfit_words_, "--details says what each one needs"});
-    const auto is_saved = [](const Selected& each) { return each.recorded_seed.has_value(); };
+    // With other settings, seeds or rules, a PASS says nothing about a saved failure.
+    const auto is_saved = [](const Selected& each) {
+        return each.recorded_seed && each.words == path_word(each.file);
+    };
     if (std::ranges::all_of(scenarios_, is_saved) && !request_.has_seeds && !request_.budget &&
-        !request_.is_shard && !session_.interrupted && session_.known.passed() == 0) {
+        !request_.is_shard && !session_.interrupted && !session_.without_conformance &&
+        session_.known.passed() == 0) {
         style.meaning =
             scenarios_.size() == 1
                 ? "The saved failure does not occur any more."

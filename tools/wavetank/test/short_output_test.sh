@@ -78,6 +78,8 @@ failure() {
     says 'The saved failure does not occur any more'
     ends 0 run failures --seeds 1..2
     is_silent_on 'saved failure'
+    ends 0 run failures --set origin=
+    is_silent_on 'saved failure'
 
     # The user's own steps get the room that is left.
     echo 'story: "Never."' >long.textproto
