@@ -190,8 +190,9 @@ Result<Deployment> parse_deployment(std::string_view text, std::string_view file
 
 Result<Deployment> load_deployment(const std::string& given) {
     // `cluster start` writes the file into the folder of the cluster.
+    std::error_code unknown;  // then reading the file gives the reason
     const std::string path =
-        std::filesystem::is_directory(given) ? given + "/cluster.textproto" : given;
+        std::filesystem::is_directory(given, unknown) ? given + "/cluster.textproto" : given;
     const Result<std::string> text = read_text_file(path, kClusterFile);
     if (!text.ok()) return text.error();
     Result<Deployment> deployment = parse_deployment(text.value(), path);

@@ -210,5 +210,11 @@ TEST(Deployment, AnEscapeNeedsAllItsDigits) {
     }
 }
 
+TEST(Deployment, APathThatCannotBeLookedUpIsAnError) {
+    const Result<Deployment> loaded = load_deployment(std::string(5000, 'x'));
+    ASSERT_FALSE(loaded.ok());
+    EXPECT_THAT(loaded.error().message, HasSubstr("name too long"));
+}
+
 }  // namespace
 }  // namespace wavetank

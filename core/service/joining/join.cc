@@ -145,7 +145,10 @@ Result<Deployment> discover_deployment(const ServeRequest& request) {
     if (!found.ok()) return found;
     Deployment& deployment = found.value();
     if (!request.tls.empty()) deployment.tls = request.tls;
-    if (!deployment.tls.empty()) deployment.tls = std::filesystem::absolute(deployment.tls);
+    if (!deployment.tls.empty()) {
+        deployment.tls = std::filesystem::absolute(deployment.tls, failure);
+        if (failure) return Error{"cannot find the folder of certificates: " + failure.message()};
+    }
 
     const DeployedServer* before = deployment.find(request.id);
     const Result<Address> address = own_address(request, before);

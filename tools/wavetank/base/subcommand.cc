@@ -9,6 +9,7 @@
 #include <boost/program_options.hpp>
 #include <charconv>
 #include <cstdlib>
+#include <filesystem>
 #include <sstream>
 
 #include "core/base/text.h"
@@ -80,6 +81,18 @@ int usage_error(const Program& program, const std::string& command, const std::s
     return kExitUsage;
 }
 
+// Each use of std::filesystem throws if the system refuses a call, even one that only asks.
+static Result<int> run_with_files(const Subcommand& command, const Program& program,
+                                  const Arguments& arguments) {
+    try {
+        return command.run(program, arguments);
+    } catch (const std::filesystem::filesystem_error& failure) {
+        return Error{fmt::format("cannot use '{}': {}",
+                                 failure.path1().empty() ? "." : failure.path1().string(),
+                                 failure.code().message())};
+    }
+}
+
 int run_command(const Subcommand& command, const Program& program,
                 const std::vector<std::string>& words) {
     // An application's own command may take any text as a value, and has its own files.
@@ -90,7 +103,7 @@ int run_command(const Subcommand& command, const Program& program,
         if (auto error = missing_value(command, arguments.value(), words)) arguments = *error;
     }
     const Result<int> code =
-        arguments.ok() ? command.run(program, arguments.value()) : arguments.error();
+        arguments.ok() ? run_with_files(command, program, arguments.value()) : arguments.error();
     if (is_ours) end_stand_ins(command, words, code.ok() ? code.value() : kExitUsage);
     return code.ok() ? code.value() : usage_error(program, command.name, code.error().message);
 }

@@ -70,5 +70,11 @@ TEST_F(InspectTest, DamageIsExitCodeOne) {
     EXPECT_THAT(out_.str(), HasSubstr("verdict     damaged"));
 }
 
+TEST_F(InspectTest, APathThatCannotBeLookedUpIsAnError) {
+    std::filesystem::create_symlink("loop", directory_.file("loop"));
+    EXPECT_EQ(inspect({directory_.file("loop")}), kExitUsage);
+    EXPECT_THAT(err_.str(), HasSubstr("loop': Too many levels of symbolic links"));
+}
+
 }  // namespace
 }  // namespace wavetank
