@@ -155,10 +155,8 @@ Error SqliteDatabase::error(std::string_view what) const {
     const int kind = code() & 0xff;
     const bool of_system = kind == SQLITE_IOERR || kind == SQLITE_CANTOPEN;
     const int cause = of_system ? sqlite3_system_errno(handle_.get()) : 0;
-    // A full disk has several error codes. SQLITE_IOERR_SHMSIZE is one of them: the file of the
-    // shared memory could not grow.
-    if (kind == SQLITE_FULL || code() == SQLITE_IOERR_SHMSIZE || cause == ENOSPC ||
-        cause == EDQUOT) {
+    // A full disk has several error codes, which other failures have as well.
+    if (kind == SQLITE_FULL || cause == ENOSPC || cause == EDQUOT) {
         return Error{fmt::format("cannot write {}: no space left on the device", path_)};
     }
     return Error{fmt::format(
