@@ -16,6 +16,7 @@
 #include "core/storage/wal_audit.h"
 #include "sim/disk/read_back.h"
 #include "sim/disk/recovered_difference.h"
+#include "sim/disk/side_trials.h"
 #include "sim/disk/sim_directory.h"
 #include "sim/disk/sqlite_leftovers.h"
 #include "sim/disk/sqlite_places.h"
@@ -29,6 +30,9 @@ namespace {
 constexpr uint64_t kCluster = 1;
 constexpr uint32_t kLogBytes = 256 << 10;  // small, so that SQLite's log often starts again
 constexpr uint64_t kComparedEvery = 64;
+// A side trial costs as much as dozens of commits. The first one follows within this number of
+// commits, and the distances then grow.
+constexpr uint64_t kCommitsBeforeTrial = 64;
 
 using Counted = SimDisk::Counted;
 
@@ -51,6 +55,22 @@ Result<std::unique_ptr<Store>> as_store(Result<std::unique_ptr<Storage>> opened)
     return std::unique_ptr<Store>(std::move(opened.value()));
 }
 
+// Small files, so that the log often continues in another one.
+LogFileStorage::Setup storage_setup(const SqliteHost::Setup& host, SimDisk& disk,
+                                    const std::string& vfs) {
+    SqliteStorage::Setup database;
+    database.directory = kSqliteDirectory;
+    database.cluster = kCluster;
+    database.server = host.server;
+    database.vfs = vfs;
+    database.page_bytes = 1024;
+    database.log_bytes = kLogBytes;
+    database.sizes = host.sizes;
+    return {.database = database,
+            .directory = std::make_shared<SimDirectory>(disk, kSqliteDirectory),
+            .file_bytes = uint64_t{4 << 10} << (host.seed % 4)};
+}
+
 }  // namespace
 
 SqliteHost::SqliteHost(const Setup& setup, const Recovered& initial, const Payload& snapshot)
@@ -58,7 +78,8 @@ SqliteHost::SqliteHost(const Setup& setup, const Recovered& initial, const Paylo
       disk_(
           setup.seed,
           {.short_writes = true, .garbage = true, .destroyed_sectors = !setup.powersafe_overwrite}),
-      vfs_(disk_, fmt::format("wavetank_sim_{}", fmt::ptr(&disk_))) {
+      vfs_(disk_, fmt::format("wavetank_sim_{}", fmt::ptr(&disk_))),
+      commits_before_trial_(below(mix(setup.seed, 0), kCommitsBeforeTrial)) {
     CHECK(!initial.partial);
     SimVfs::seed_sqlite(setup.seed);
     disk_.account_in(&ledger_);
@@ -94,21 +115,10 @@ void SqliteHost::write_initial(const Recovered& initial, const Payload& snapshot
 
 SqliteHost::Opened SqliteHost::open_at(const Place& place,
                                        const Configuration& configuration) const {
-    SqliteStorage::Setup setup;
-    setup.directory = kSqliteDirectory;
-    setup.cluster = kCluster;
-    setup.server = setup_.server;
-    setup.configuration = configuration;
-    setup.vfs = place.vfs;
-    setup.page_bytes = 1024;
-    setup.log_bytes = kLogBytes;
-    setup.sizes = setup_.sizes;
-    if (!setup_.log_files) return as_store(SqliteStorage::open(setup));
-    // Small files, so that the log often continues in another one.
-    return as_store(LogFileStorage::open(
-        {.database = setup,
-         .directory = std::make_shared<SimDirectory>(place.disk, kSqliteDirectory),
-         .file_bytes = uint64_t{4 << 10} << (setup_.seed % 4)}));
+    LogFileStorage::Setup setup = storage_setup(setup_, place.disk, place.vfs);
+    setup.database.configuration = configuration;
+    return setup_.log_files ? as_store(LogFileStorage::open(setup))
+                            : as_store(SqliteStorage::open(setup.database));
 }
 
 void SqliteHost::report(const StorageDefect& defect) {
@@ -178,7 +188,7 @@ Result<Recovered> SqliteHost::find_at(const Place& place) const {
 // What the storage would find if no call failed. Uses a copy of the files.
 Result<Recovered> SqliteHost::look() {
     SimDisk copy(setup_.seed);
-    copy.replace(files());
+    copy.replace_contents(cached_ ? disk_.cached_contents() : disk_.contents());
     const SimVfs vfs(copy, vfs_.name() + "_copy");
     return find_at({copy, vfs.name()});
 }
@@ -296,8 +306,38 @@ void SqliteHost::compare(const MemoryStorage& shadow) {
         const std::string wrong = read_back_some(*storage_, shadow, bits);
         if (!wrong.empty()) report({.what = wrong});
     }
+    if (is_sound() && commits_before_trial_-- == 0) make_side_trial(shadow);
     if (!std::exchange(compare_due_, false) || !is_sound()) return;
     if (compared_++ % kComparedEvery == 0) judge(look(), shadow);
+}
+
+// The loss of SQLite's log is not tried, because it can stay unnoticed (docs/data.md).
+void SqliteHost::make_side_trial(const MemoryStorage& shadow) {
+    enum Choice : uint64_t { Distance, Kind, File, Seed };
+    const uint64_t bits = mix(setup_.seed, ++trials_);
+    commits_before_trial_ = below(mix(bits, Distance), kCommitsBeforeTrial << (2 * trials_));
+    const auto open = [this](SimDisk& disk, const std::string& vfs, SideTrial::Settings settings) {
+        LogFileStorage::Setup setup = storage_setup(setup_, disk, vfs);
+        setup.database.cluster = settings.cluster;
+        return settings.log_files ? as_store(LogFileStorage::open(setup))
+                                  : as_store(LogFileStorage::open_database(setup));
+    };
+    SideTrial trial({.server = setup_.server,
+                     .settings = {kCluster, setup_.log_files},
+                     .open = open,
+                     .written = shadow.recover().value(),
+                     .seed = mix(bits, Seed)},
+                    disk_.contents());
+    std::vector<std::string> names = disk_.names();
+    std::erase(names, kWalFile);
+    // Only log files have the last kinds.
+    const uint64_t kind = below(mix(bits, Kind), setup_.log_files ? 8 : 4);
+    const std::optional<StorageDefect> defect =
+        kind == 0   ? trial.interrupt_recovery()
+        : kind <= 2 ? trial.interrupt_start(kind == 2)
+        : kind <= 4 ? trial.lose_file(names[below(mix(bits, File), names.size())])
+                    : trial.lose_file(newest_log_file(disk_.image(), vfs_.name() + "_copy"));
+    if (defect) report(*defect);
 }
 
 void SqliteHost::read_back(const MemoryStorage& shadow) {
@@ -482,7 +522,6 @@ DiskState SqliteHost::crash(const Crash& crash, MemoryStorage& shadow) {
         cached_ = false;
         unsealed_ = true;
     }
-    if (!disk_.failing()) return settle(reopen());
     if (in_doubt > 0) before_doubt_ = shadow.recover().value();
     return settle(look());
 }

@@ -2,7 +2,9 @@
 // SQLite, on a simulated disk. The log is in the database, or in files of its own. The node also
 // has a MemoryStorage, which shows the oracles what is durable. Writes are queued in both, and are
 // committed at the virtual time at which they become durable. A crash can interrupt a commit or a
-// seal at any call of the disk. Afterwards the MemoryStorage is set to what SQLite finds.
+// seal at any call of the disk. Afterwards the MemoryStorage is set to what SQLite finds
+// on a copy of the files. The files themselves stay as the crash has left them, until the next
+// start.
 //
 // While no fault damages the disk, the storage must not refuse to start, and must find nothing that
 // a crash cannot leave. Otherwise that is reported as its defect. If one bit has changed or one
@@ -64,7 +66,7 @@ class SqliteHost {
     bool commit_failed() const { return commit_failed_; }
     // The number of queued writes that are durable although their commit has failed.
     std::size_t left_by_failed_commit(const MemoryStorage& shadow);
-    // Compares the storage with `shadow`, after some of the commits.
+    // Compares the storage with `shadow`, or makes a side trial, after some of the commits.
     void compare(const MemoryStorage& shadow);
     // Reads the whole log, and compares it with `shadow`.
     void read_back(const MemoryStorage& shadow);
@@ -118,6 +120,7 @@ class SqliteHost {
         std::string vfs;  // of this disk
     };
     Opened open_at(const Place& place, const Configuration& configuration) const;
+    void make_side_trial(const MemoryStorage& shadow);
     void write_initial(const Recovered& initial, const Payload& snapshot);
     void open_new(const Configuration& configuration);
     Result<Recovered> reopen();
@@ -165,6 +168,8 @@ class SqliteHost {
     Copy saved_;
     bool compare_due_ = false;
     uint64_t compared_ = 0;
+    uint64_t trials_ = 0;                // side trials so far
+    uint64_t commits_before_trial_ = 0;  // the next one
     uint64_t largest_write_ = 0;
     bool damaged_ = false;  // a fault has damaged or replaced this disk
     // The last transaction before a crash has no seal, and the disk was too full or broken to add

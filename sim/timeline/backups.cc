@@ -186,7 +186,6 @@ void Backups::await_quiet(const std::function<void()>& then) {
                      [this, then] { parts_.clients.quiet() ? then() : await_quiet(then); });
 }
 
-// Requires that the server is down.
 std::string Backups::why_unfit(uint32_t position) const {
     const Node& node = parts_.world.node(position);
     const std::string server = fmt::format("server {}", node.id().value());
@@ -217,12 +216,6 @@ std::string Backups::recover_from(uint32_t position, const Recover& step) {
         return begin_real_cluster(parts_.real->recover_from(position),
                                   Configuration::of_voters({node.id()}));
     }
-    const Recovered disk = node.storage().recover().value();
-    Payload snapshot;
-    if (disk.snapshot) {
-        snapshot =
-            node.storage().read_snapshot(disk.snapshot->index(), {0, disk.snapshot->bytes}).value();
-    }
     ReplicatedState state(parts_.setup.machine());
     Successor successor;
     const auto note = [&](LogIndex index, const Entry& entry, bool executed) {
@@ -233,18 +226,88 @@ std::string Backups::recover_from(uint32_t position, const Recover& step) {
         successor.replayed.push_back({index, entry, executed, reply != nullptr ? reply->size() : 0,
                                       state.sessions().time()});
     };
-    const Result<SavedState> saved = replay(disk, snapshot.bytes(), state, note);
+    const Result<SavedState> saved = replay_disk(node, note, state);
+    if (!saved.ok()) return violation(saved.error().message);
+    const Term term = node.storage().hard_state().current_term;
+    return begin_cluster(saved.value(),
+                         recovered_cluster(++clusters_, node.id(), term, operator_clock()),
+                         std::move(successor));
+}
+
+// Requires that the disk is fit for a recovery, so an error is a violation.
+Result<SavedState> Backups::replay_disk(const Node& node, const Replayed& replayed,
+                                        ReplicatedState& state) const {
+    const Result<Recovered> disk = node.storage().recover();
+    Payload snapshot;
+    if (const std::optional<SnapshotMeta>& meta = node.storage().snapshot(); meta && disk.ok())
+        snapshot = node.storage().read_snapshot(meta->index(), {0, meta->bytes}).value();
+    Result<SavedState> saved =
+        disk.ok() ? replay(disk.value(), snapshot.bytes(), state, replayed) : disk.error();
     if (!saved.ok())
-        return fmt::format("cannot recover from {}: {}", server, saved.error().message);
-    const uint64_t last = disk.base.index.value() + disk.entries.size();
-    if (saved.value().last.index.value() != last) {
-        return violation(fmt::format("the recovery ends with entry {}, but {} has entries up to {}",
-                                     saved.value().last.index.value(), server, last));
+        return Error{phrase("cannot recover from server {}: {}", node.id(), saved.error().message)};
+    if (saved.value().last.index == node.storage().last_index()) return saved;
+    return Error{phrase("the recovery ends with entry {}, but server {} has entries up to {}",
+                        saved.value().last.index, node.id(), node.storage().last_index())};
+}
+
+// The trial is for Wavetank's code. Another application need not be able to save its state in a
+// run that never asks for that.
+void Backups::try_recoveries() {
+    World& world = parts_.world;
+    if (!parts_.setup.oracles || !parts_.setup.system.can().shows_core || parts_.real != nullptr ||
+        parts_.setup.machine()->application_name() != kKeyValueName)
+        return;
+    const Term highest = highest_term();
+    for (uint32_t i = 0; i < world.servers(); ++i) {
+        const Node& node = world.node(i);
+        const std::string problem = why_unfit(i).empty() ? try_recovery(node, highest) : "";
+        if (problem.empty()) continue;
+        announce(node.id(), phrase("recover on a copy of the disk of server {}", node.id()));
+        parts_.findings.report(kBackupTruth, "in a trial on a copy of the disk of server {}: {}",
+                               node.id(), problem);
     }
-    return begin_cluster(
-        saved.value(),
-        recovered_cluster(++clusters_, node.id(), disk.hard_state.current_term, operator_clock()),
-        std::move(successor));
+}
+
+// Returns the problem. Only a scenario's initial state can be further ahead than kTermsLeftOut.
+std::string Backups::try_recovery(const Node& node, Term highest) {
+    ReplicatedState state(parts_.setup.machine());
+    const Result<SavedState> saved = replay_disk(node, {}, state);
+    if (!saved.ok()) return saved.error().message;
+    const Term term = node.storage().hard_state().current_term;
+    const NewCluster cluster = recovered_cluster(clusters_ + 1, node.id(), term, operator_clock());
+    const Result<uint64_t> digest =
+        judge_founder(saved.value(), founder_of(cluster, saved.value()),
+                      highest.value() - term.value() > kTermsLeftOut ? term : highest);
+    if (!digest.ok()) return digest.error().message;
+    const LogIndex last = saved.value().last.index;
+    const bool has_applied_all =
+        node.running() && node.storage().pending() == 0 && node.facts().applied == last;
+    if (digest.value() == (has_applied_all ? node.machine_digest() : state.digest())) return "";
+    return phrase("the new cluster does not begin with the state after entry {}", last);
+}
+
+Term Backups::highest_term() const {
+    Term highest = highest_term_;
+    for (uint32_t i = 0; i < parts_.world.servers(); ++i)
+        highest = std::max(highest, parts_.world.node(i).storage().hard_state().current_term);
+    return highest;
+}
+
+// Returns the digest of the state with which the new cluster begins, or the violation.
+Result<uint64_t> Backups::judge_founder(const SavedState& state, const Recovered& founder,
+                                        Term highest) const {
+    if (founder.hard_state.current_term < highest) {
+        return Error{
+            phrase("the new cluster begins with term {}, but an earlier one has reached term {}; "
+                   "so terms are no fencing tokens",
+                   founder.hard_state.current_term, highest)};
+    }
+    ReplicatedState loaded(parts_.setup.machine());
+    if (!load_saved(state, loaded)) return loaded.digest();
+    return Error{
+        phrase("the state up to entry {}, which the operator's command has saved for the new "
+               "cluster, cannot be loaded",
+               state.last.index)};
 }
 
 Instant Backups::operator_clock() const {
@@ -256,25 +319,11 @@ std::string Backups::begin_cluster(const SavedState& state, const NewCluster& cl
                                    Successor successor) {
     const Recovered founder = founder_of(cluster, state);
     waited_ = waited_ + wait_after_founding(cluster, operator_clock());
-    for (uint32_t i = 0; i < parts_.world.servers(); ++i) {
-        const Term term = parts_.world.node(i).storage().hard_state().current_term;
-        highest_term_ = std::max(highest_term_, term);
-    }
-    if (founder.hard_state.current_term < highest_term_) {
-        return violation(
-            fmt::format("the new cluster begins with term {}, but an earlier one has reached "
-                        "term {}; so terms are no fencing tokens",
-                        founder.hard_state.current_term.value(), highest_term_.value()));
-    }
-    ReplicatedState loaded(parts_.setup.machine());
-    if (load_saved(state, loaded)) {
-        return violation(
-            phrase("the state up to entry {}, which the operator's command has saved for the new "
-                   "cluster, cannot be loaded",
-                   state.last.index));
-    }
+    highest_term_ = highest_term();
+    const Result<uint64_t> digest = judge_founder(state, founder, highest_term_);
+    if (!digest.ok()) return violation(digest.error().message);
     successor.snapshot = founder.snapshot.value();
-    successor.machine_digest = loaded.digest();
+    successor.machine_digest = digest.value();
     World& world = parts_.world;
     if (world.observer() != nullptr) world.observer()->on_new_cluster(successor);
     world.begin_cluster(founder, Payload::copy_of(state.data));

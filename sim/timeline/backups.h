@@ -40,6 +40,9 @@ class Backups {
     void begin(const MakeBackup& backup, const Done& done);
     void begin(const RestoreBackup& restore, const Done& done);
     void begin(const Recover& recover, const Done& done);
+    // A side trial: computes and judges the recovery from each disk that is fit for one. It
+    // changes nothing.
+    void try_recoveries();
 
  private:
     struct Making {
@@ -70,6 +73,12 @@ class Backups {
     std::string recover_again(uint32_t position, const Recover& step);
     std::string why_unfit(uint32_t position) const;
     std::string recover_from(uint32_t position, const Recover& step);
+    Result<SavedState> replay_disk(const Node& node, const Replayed& replayed,
+                                   ReplicatedState& state) const;
+    std::string try_recovery(const Node& node, Term highest);
+    Term highest_term() const;
+    Result<uint64_t> judge_founder(const SavedState& state, const Recovered& founder,
+                                   Term highest) const;
     Instant operator_clock() const;
     std::string begin_cluster(const SavedState& state, const NewCluster& cluster,
                               Successor successor);

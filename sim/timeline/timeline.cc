@@ -339,6 +339,7 @@ void Timeline::end_of_faults() {
         return !outages.is_open();
     });
     checks_.end_of_cause();
+    parts_.backups.try_recoveries();
 }
 
 void Timeline::end_of_run(bool has_limits, RunRecord* record) {

@@ -398,6 +398,40 @@ TEST_P(DamagedHost, ALostEndOfTheLogIsFound) {
     EXPECT_GT(older, 0);
 }
 
+TEST_P(EachHost, ACrashDoesNotStartTheStorage) {
+    std::vector<std::string> lines;
+    SqliteHost::Setup setup = host_setup(1, 5, GetParam());
+    setup.trace = {[] { return true; }, [&](std::string line) { lines.push_back(line); }};
+    SqliteHost host(setup, beginning());
+    MemoryStorage shadow(beginning());
+    EXPECT_EQ(host.crash({}, shadow), DiskState::Sound);
+    EXPECT_THAT(lines.back(), testing::StartsWith("loses its power"));
+    EXPECT_EQ(found_by(host, shadow), digest_of(beginning()));
+    EXPECT_THAT(lines.back(), testing::HasSubstr("opens its storage: writes"));
+}
+
+// The model has another vote than the storage. Only a side trial compares that after these writes.
+TEST_P(EachHost, MakesASideTrialAfterSomeCommits) {
+    std::string defects;
+    for (uint64_t seed = 1; seed <= 10; ++seed) {
+        SqliteHost::Setup setup = host_setup(1, seed, GetParam());
+        setup.report = [&](const StorageDefect& defect) { defects += defect.what; };
+        SqliteHost host(setup, beginning());
+        Recovered written = beginning();
+        written.hard_state.voted_for = ServerId(1);
+        const MemoryStorage shadow(written);
+        for (uint64_t id = 1; id <= 100; ++id) {
+            Write write;
+            write.id = WriteId(id);
+            write.hard_state = beginning().hard_state;
+            host.submit(write);
+            ASSERT_TRUE(host.sync_one());
+            host.compare(shadow);
+        }
+    }
+    EXPECT_THAT(defects, testing::HasSubstr("fails a trial on a copy of its disk"));
+}
+
 TEST_P(DamagedHost, ACopyOfADamagedDiskIsDamaged) {
     begin(1);
     change({.kind = DiskChangeKind::Rot, .place = {.file = RotPlace::File::Wal, .offset = 0}});
