@@ -61,8 +61,8 @@ void Nemesis::start() {
             return dies;
         });
     }
-    if (!setup_.ambush.never()) {
-        entry_of_ambush();
+    if (!setup_.ambush.never()) entry_of_ambush();
+    if (!setup_.ambush.never() || !setup_.follow_up.never()) {
         world_.pair_coverage().set_listener(std::bind_front(&Nemesis::on_rare_state, this));
     }
     plan_next();
@@ -162,6 +162,28 @@ void Nemesis::follow_up() {
     const Duration soon{static_cast<int64_t>(below(detail(), 50'000'000))};
     agenda_.at(world_.now() + soon, [this] {
         if (!stopped_) strike();
+    });
+}
+
+// Pauses the successor of an interim leader until the leader must have chosen another one. It needs
+// a majority for so long, so all other faults end, and none begins.
+void Nemesis::follow_up_hand_over(uint32_t leader) {
+    const Node& node = world_.node(leader);
+    const Raft& raft = node.replica().raft();
+    if (raft.role() != Role::Leader) return;  // it may have ended in the same turn
+    if (std::exchange(interim_term_, raft.current_term()) == raft.current_term()) return;
+    const auto& voters = raft.configuration().voters();
+    const auto successor = std::ranges::find_if(voters, [&](ServerId id) {
+        return id != node.id() && world_.node(id.value() - 1).may_lead() &&
+               raft.progress(id)->match_index == raft.log().last_index();
+    });
+    if (successor == voters.end() || !setup_.follow_up.happens(detail())) return;
+    const Duration lasts = node.options().election_timeout_max * 3;
+    agenda_.at(world_.now() + nanoseconds(1), [this, lasts, target = successor->value() - 1] {
+        if (stopped_ || rests_) return;
+        for (const auto& [number, end] : std::exchange(active_, {})) end();
+        end_after(lasts, begin_pause(target));
+        return_ = faults_begun_;
     });
 }
 

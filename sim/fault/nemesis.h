@@ -61,6 +61,7 @@ class Nemesis {
     std::function<void()> isolate(uint32_t target, bool cut_clients);
     std::function<void()> begin_isolating_leaders(uint32_t leader);
     void follow_up();
+    void follow_up_hand_over(uint32_t leader);
     // Perhaps begins a fault at this write. True if the server is to crash in this step.
     bool dies_at(uint32_t position, const Write& write);
     void trace_link(Network::Direction link, const char* state);
@@ -125,6 +126,7 @@ class Nemesis {
     // The server that the last request wants to add, or to make leader.
     std::optional<uint32_t> needed_;
     std::vector<Duration> clock_ahead_;  // by server: because of the last step of its clock
+    Term interim_term_;                  // of the last interim leader that has handed over
     uint64_t strike_ordinal_ = 0;
     uint64_t detail_ordinal_ = 0;
     std::optional<uint32_t> lags_;         // the server whose disk does

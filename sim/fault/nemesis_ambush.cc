@@ -9,6 +9,7 @@ namespace {
 
 // After so many times, a state is struck only every second time, and later less often.
 constexpr uint64_t kCommon = 8;
+constexpr std::string_view kHandsOver = "an interim leader hands over";  // see Raft::hand_over
 
 uint64_t choice_of(uint64_t plan, uint64_t question, uint64_t choices) {
     return below(mix(mix(plan, question), question), choices);
@@ -23,6 +24,8 @@ PendingNotes::Entry& Nemesis::entry_of_ambush() {
 
 void Nemesis::on_rare_state(uint32_t position, const char* state) {
     if (stopped_ || rests_) return;
+    if (!setup_.follow_up.never() && state == kHandsOver) follow_up_hand_over(position);
+    if (setup_.ambush.never()) return;
     const uint64_t name = hash_bytes(state);
     const auto draw = [&](uint64_t what) {
         return world_.chance().draw(ChanceKind::Ambush, what, name);

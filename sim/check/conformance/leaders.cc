@@ -15,6 +15,9 @@ namespace {
 // half of the messages are lost.
 constexpr uint32_t kAnswersMax = 100;
 
+// RecentBytes counts bytes for less than this number of its periods.
+constexpr int64_t kRecentPeriods = 3;
+
 // For a server that has just been elected (core/raft/lease.cc).
 std::optional<Instant> end_of_leases(const ServerStep& step) {
     const Duration lease = step.server.options.lease_duration;
@@ -259,6 +262,49 @@ void LeaderOracle::judge_empty_entry(const ServerStep& step, const Leader& leade
         step.server.id, leader.term, newest.index, step.before.commit);
 }
 
+// A commit may be followed by a configuration entry in the same step, which must not be subtracted.
+void LeaderOracle::note_commit(const ServerStep& step, Leader& leader) {
+    uint64_t bytes = leader.uncommitted_bytes - step.now.uncommitted_bytes;
+    const LogIndex end = step.now.log->last_index().next();
+    for (LogIndex index = leader.last.next(); index < end; index = index.next())
+        bytes += step.now.log->in_memory(index) ? step.now.log->entry_at(index).payload.size() : 0;
+    const Instant now = step.server.memory.local_time;
+    const Duration period = step.server.options.election_timeout_min;
+    if (leader.commits.empty() || now - leader.commits.back().first > period / 4) {
+        std::erase_if(leader.commits, [&](const Commits& old) {
+            return (now - old.last) / kRecentPeriods >= period;
+        });
+        leader.commits.push_back({.first = now, .last = now});
+    }
+    leader.commits.back().last = now;
+    leader.commits.back().bytes += bytes;
+}
+
+void LeaderOracle::judge_backlog(const ServerStep& step, const Leader& leader) {
+    const Options& options = step.server.options;
+    const uint64_t small_burst = options.sizes.burst_bytes / kBurstsOfOldBacklog;
+    if (leader.uncommitted_bytes <= small_burst) return;
+    if (shadow_.tree[step.server.memory.log.last()].kind != EntryKind::Command) return;
+    const Duration period = options.election_timeout_min;
+    const Duration age =
+        saturated_difference(saturated(step.now.clock.local, step.now.log_clock_ahead),
+                             step.now.log->entry_at(step.now.commit_index.next()).time);
+    if (age <= period && options.uncommitted_bytes_max > 0) return;
+    uint64_t recent = 0;
+    for (const Commits& commits : leader.commits) {
+        const Duration since = step.server.memory.local_time - commits.last;
+        if (since / kRecentPeriods < period) recent += commits.bytes;
+    }
+    const uint64_t burst = age > period ? small_burst : options.sizes.burst_bytes;
+    if (leader.uncommitted_bytes <= recent + burst) return;
+    findings_.report(kRefusals,
+                     "server {}, leader of term {}, accepts a command although {} bytes are "
+                     "uncommitted, the oldest for {}; it has lately committed {} bytes, and may "
+                     "accept {} more",
+                     step.server.id, leader.term, leader.uncommitted_bytes, rounded(age), recent,
+                     burst);
+}
+
 // The leader commits exactly what a majority of the servers with a vote holds. Those without a vote
 // follow any leader, so they do not count.
 void LeaderOracle::judge_commit(const ServerStep& step, const Leader& leader) {
@@ -460,7 +506,11 @@ void LeaderOracle::follow(const ServerStep& step, Leader& leader) {
         if (step.leads_on) {
             if (leader.news || step.now.commit_index > step.before.commit)
                 judge_commit(step, leader);
-            if (step.server.memory.log.last_index() != leader.last) judge_empty_entry(step, leader);
+            if (step.now.commit_index > step.before.commit) note_commit(step, leader);
+            if (step.server.memory.log.last_index() != leader.last) {
+                judge_empty_entry(step, leader);
+                judge_backlog(step, leader);
+            }
         }
         if (has_requests(step, leader)) {
             judge_transfer(step, leader);
@@ -492,6 +542,7 @@ void LeaderOracle::follow(const ServerStep& step, Leader& leader) {
         leader.may_be_idle = {0, leader.peers.size()};
     }
     leader.last = last;
+    leader.uncommitted_bytes = step.now.uncommitted_bytes;
     leader.in_memory_from = step.now.log->in_memory_from();
 }
 

@@ -15,6 +15,11 @@
 // the leader goes back to where the logs may agree. Followers that answer clients, and removed
 // members, are told of a commit in the same step.
 //
+// --- Turning work away ---
+//
+// A leader accepts no command beyond its backlog (core/raft/backlog.h). An interim leader asks a
+// voter with its whole log to campaign, and asks another one if that has failed.
+//
 // --- Quorum check (thesis 6.2, 4.2.2) ---
 //
 // A leader steps down if no majority has answered it for an election timeout. It gives this reason
@@ -122,6 +127,12 @@ class LeaderOracle {
         std::size_t end = 0;  // after the last one
         bool empty() const { return first == end; }
     };
+    // The payload bytes of commits that were close together in time.
+    struct Commits {
+        Instant first;
+        Instant last;
+        uint64_t bytes = 0;
+    };
     struct Leader {
         Term term;  // zero if it does not lead
         // No lease of an earlier leader lasts beyond this time: in true time if the error of its
@@ -144,6 +155,10 @@ class LeaderOracle {
         bool hears_of_loss = false;    // in this step a peer first says that it has no vote
         bool lacks_votes = false;      // some peer has said in this term that it has no vote
         bool has_handed_over = false;  // an interim leader has asked a voter to campaign
+        // Since when an interim leader could have asked a voter that answers, and has not.
+        std::optional<Instant> may_hand_over;
+        uint64_t uncommitted_bytes = 0;  // after its last step
+        std::vector<Commits> commits;    // the recent ones, oldest first
         Request transfer;
         Request change;
     };
@@ -187,6 +202,10 @@ class LeaderOracle {
                                                         const Leader& leader);
     // Requires that the end of the log has moved in this step.
     void judge_empty_entry(const ServerStep& step, const Leader& leader);
+    // The same requirement.
+    void judge_backlog(const ServerStep& step, const Leader& leader);
+    // Requires that the commit index has moved in this step.
+    static void note_commit(const ServerStep& step, Leader& leader);
     void judge_membership(const ServerStep& step);
     // Requires that the server was woken, and still leads the same term.
     WAVETANK_OUTLINE void judge_quorum(const ServerStep& step, const Leader& leader);

@@ -3,6 +3,7 @@
 // oracles, and changes what they see of one server in one step.
 #include "sim/check/conformance/required_actions.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -25,7 +26,9 @@ class Liar final : public Observer {
 
     void on_event(uint64_t number, Instant at) override { oracles_.on_event(number, at); }
     void on_start(const Options& options, const Recovered& recovered) override {
-        oracles_.on_start(options, recovered);
+        Options shown = options;
+        if (shows_options) shows_options(shown);
+        oracles_.on_start(shown, recovered);
     }
     void on_crash(ServerId server) override { oracles_.on_crash(server); }
     void on_wiped(ServerId server) override { oracles_.on_wiped(server); }
@@ -63,6 +66,7 @@ class Liar final : public Observer {
     void on_durable(ServerId server, WriteId upto) override { oracles_.on_durable(server, upto); }
 
     Findings findings;
+    std::function<void(Options&)> shows_options;  // changes what the oracles see of them
     bool hides_entries = false;
     bool hides_matches = false;
 
@@ -542,6 +546,55 @@ TEST(RequiredActions, TimersAreKept) {
     };
     expect_found(always_the_same, "election timeout",
                  "has chosen the same random election timeout");
+}
+
+// What the oracles find in a cluster with slow disks, if they take its burst for `shown_bytes`.
+std::string found_with_burst(const Options& options, uint64_t shown_bytes, uint64_t sync_percent) {
+    Liar liar(cluster_with(3, 3), nullptr);
+    liar.shows_options = [=](Options& shown) { shown.sizes.burst_bytes = shown_bytes; };
+    const RandomCluster::Conditions conditions{.propose_percent = 40, .sync_percent = sync_percent};
+    RandomCluster cluster(cluster_with(3, 3), options, 1, conditions, liar);
+    for (int i = 0; i < 200 && liar.findings.empty(); ++i) cluster.run(100);
+    return all_words(liar.findings);
+}
+
+TEST(RequiredActions, ALeaderAcceptsNoMoreThanABurst) {
+    Options options;
+    options.sizes.burst_bytes = 640;
+    EXPECT_EQ(found_with_burst(options, 640, 5), "");
+    EXPECT_THAT(found_with_burst(options, 320, 5), testing::HasSubstr("may accept 320 more"));
+}
+
+// With a written limit, only an old backlog restricts the burst.
+TEST(RequiredActions, ALeaderWithAnOldBacklogAcceptsLess) {
+    Options options = tight_options();
+    options.sizes.burst_bytes = 16'000;
+    EXPECT_EQ(found_with_burst(options, 16'000, 2), "");
+    EXPECT_THAT(found_with_burst(options, 1600, 2), testing::HasSubstr("may accept 100 more"));
+}
+
+// All servers have priority 0, so none hands over. The oracles are told that server 3 may lead, and
+// that each other leader asks it `attempts` times.
+std::string found_in_interim(uint64_t attempts) {
+    std::map<Term, uint64_t> asked;
+    Liar liar(cluster_with(3, 3), [&](Observation& now, Output& said) {
+        if (is_leader(now) && now.server != ServerId(3) && asked[now.current_term]++ < attempts)
+            said.sends.push_back({ServerId(3), TimeoutNow{now.current_term}});
+        return false;
+    });
+    liar.shows_options = [](Options& shown) { shown.priority = shown.id == ServerId(3) ? 1 : 0; };
+    Options options = tight_options();
+    options.priority = 0;
+    options.interim_leader = true;
+    const RandomCluster::Conditions conditions{.propose_percent = 0, .read_percent = 0};
+    RandomCluster cluster(cluster_with(3, 3), options, 1, conditions, liar);
+    cluster.run(30'000);
+    return all_words(liar.findings);
+}
+
+TEST(RequiredActions, AnInterimLeaderHandsOverAgain) {
+    EXPECT_THAT(found_in_interim(1), testing::HasSubstr("whole log and has answered for"));
+    EXPECT_THAT(found_in_interim(UINT64_MAX), testing::Not(testing::HasSubstr("hand over")));
 }
 
 }  // namespace
