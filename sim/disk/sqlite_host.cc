@@ -16,11 +16,11 @@
 #include "core/storage/wal_audit.h"
 #include "sim/disk/read_back.h"
 #include "sim/disk/recovered_difference.h"
-#include "sim/disk/side_trials.h"
 #include "sim/disk/sim_directory.h"
 #include "sim/disk/sqlite_leftovers.h"
 #include "sim/disk/sqlite_places.h"
 #include "sim/disk/traced_calls.h"
+#include "sim/disk/trials/side_trials.h"
 #include "sim/disk/write_size.h"
 #include "sim/observe/differences.h"
 

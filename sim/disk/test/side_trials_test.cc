@@ -1,5 +1,5 @@
 // Each side trial accepts the production storage, and rejects one with the defect that it is for.
-#include "sim/disk/side_trials.h"
+#include "sim/disk/trials/side_trials.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

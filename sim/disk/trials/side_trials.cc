@@ -1,4 +1,4 @@
-#include "sim/disk/side_trials.h"
+#include "sim/disk/trials/side_trials.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
