@@ -2,9 +2,9 @@ wavetank_layer(NAME sim/disk
     SOURCES memory_disk.cc node_disk.cc production_disk.cc recovered_difference.cc sim_directory.cc
             sim_disk.cc sim_locks.cc sim_vfs.cc sqlite_host.cc sqlite_leftovers.cc sqlite_places.cc
             damage_ledger.cc file_content.cc read_back.cc traced_calls.cc trials/side_trials.cc
-    DEPS core/backup core/base core/raft core/storage sim/kernel sim/observe sim/storage
+    DEPS core/base core/raft core/storage sim/kernel sim/observe sim/storage
     LIBS fmt::fmt SQLite::SQLite3
-    TEST_DEPS core/server)
+    TEST_DEPS core/backup core/server)
 add_test(NAME sim_vfs_crashes
     COMMAND sim_disk_test --gtest_also_run_disabled_tests --gtest_filter=Sim*.DISABLED_NothingIsLost*)
 set_tests_properties(sim_vfs_crashes PROPERTIES LABELS slow TIMEOUT 1800)

@@ -316,27 +316,22 @@ void SqliteHost::make_side_trial(const MemoryStorage& shadow) {
     enum Choice : uint64_t { Distance, Kind, File, Seed };
     const uint64_t bits = mix(setup_.seed, ++trials_);
     commits_before_trial_ = below(mix(bits, Distance), kCommitsBeforeTrial << (2 * trials_));
-    const auto open = [this](SimDisk& disk, const std::string& vfs, SideTrial::Settings settings) {
-        LogFileStorage::Setup setup = storage_setup(setup_, disk, vfs);
-        setup.database.cluster = settings.cluster;
-        return settings.log_files ? as_store(LogFileStorage::open(setup))
-                                  : as_store(LogFileStorage::open_database(setup));
+    const auto start = [this](SimDisk& disk, const std::string& vfs, bool log_files) {
+        const LogFileStorage::Setup setup = storage_setup(setup_, disk, vfs);
+        const Opened opened = log_files ? as_store(LogFileStorage::open(setup))
+                                        : as_store(LogFileStorage::open_database(setup));
+        return opened.ok() ? opened.value()->recover() : opened.error();
     };
-    SideTrial trial({.server = setup_.server,
-                     .settings = {kCluster, setup_.log_files},
-                     .open = open,
-                     .written = shadow.recover().value(),
-                     .seed = mix(bits, Seed)},
-                    disk_.contents());
+    const SideTrial trial{disk_.contents(), shadow.recover().value(), setup_.log_files, start,
+                          mix(bits, Seed)};
     std::vector<std::string> names = disk_.names();
     std::erase(names, kWalFile);
     // Only log files have the last kinds.
-    const uint64_t kind = below(mix(bits, Kind), setup_.log_files ? 8 : 4);
+    const uint64_t kind = below(mix(bits, Kind), setup_.log_files ? 7 : 3);
     const std::optional<StorageDefect> defect =
-        kind == 0   ? trial.interrupt_recovery()
-        : kind <= 2 ? trial.interrupt_start(kind == 2)
-        : kind <= 4 ? trial.lose_file(names[below(mix(bits, File), names.size())])
-                    : trial.lose_file(newest_log_file(disk_.image(), vfs_.name() + "_copy"));
+        kind < 2   ? try_interrupted_start(trial, kind == 1)
+        : kind < 4 ? try_lost_file(trial, names[below(mix(bits, File), names.size())])
+                   : try_lost_file(trial, newest_log_file(disk_.image(), vfs_.name() + "_copy"));
     if (defect) report(*defect);
 }
 

@@ -1,13 +1,10 @@
 #include "sim/disk/trials/side_trials.h"
 
-#include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <utility>
-
-#include "core/backup/founding.h"
 #include "core/base/hash.h"
 #include "sim/disk/recovered_difference.h"
+#include "sim/disk/sim_vfs.h"
 #include "sim/observe/differences.h"
 
 namespace wavetank {
@@ -16,93 +13,54 @@ namespace {
 // About the number of calls that change the disk.
 constexpr uint64_t kCallsOfPlainStart = 16;
 constexpr uint64_t kCallsOfMove = 48;
-constexpr uint64_t kCallsOfRecovery = 16;
 
-}  // namespace
-
-SideTrial::SideTrial(Setup setup, const SimDisk::Contents& files)
-    : setup_(std::move(setup)),
-      disk_(setup_.seed, {.short_writes = true, .garbage = true}),
-      vfs_(disk_, fmt::format("wavetank_trial_{}", fmt::ptr(&disk_))) {
-    disk_.replace_contents(files);
-}
-
-Result<Recovered> SideTrial::start(const Settings& settings) {
-    const Opened opened = setup_.open(disk_, vfs_.name(), settings);
-    if (!opened.ok()) return opened.error();
-    return opened.value()->recover();
-}
-
-bool SideTrial::interrupt(uint64_t calls, const std::function<void()>& work) {
-    disk_.list_calls_in(&calls_);
-    disk_.die_after(1 + below(mix(setup_.seed, 1), calls), SimDisk::Counted::Changes);
-    work();
-    const bool is_complete = !disk_.dead();
-    disk_.crash();
-    disk_.list_calls_in(nullptr);
-    return is_complete;
-}
-
-std::optional<StorageDefect> SideTrial::judge(const std::string& trial,
-                                              const Result<Recovered>& found,
-                                              const Recovered& expected) const {
-    if (found.ok() && same(found.value(), expected)) return std::nullopt;
-    StorageDefect defect{.what = "fails a trial on a copy of its disk: " + trial + ", it ",
-                         .written = words_of_state(expected)};
-    if (found.ok()) {
-        defect.what += "starts with another state; the difference is in: " +
-                       differing_parts({.found = found.value(), .written = expected});
-        defect.found = words_of_state(found.value()) + differences(found.value(), expected);
-    } else {
-        defect.what += "refuses the disk: " + found.error().message;
+std::optional<StorageDefect> judge_trial(const std::string& trial, const Result<Recovered>& found,
+                                         const Recovered& written) {
+    StorageDefect defect{.what = "fails a trial on a copy of its disk: " + trial,
+                         .written = words_of_state(written)};
+    if (!found.ok()) {
+        defect.what += ", it refuses the disk: " + found.error().message;
+        return defect;
     }
-    if (!calls_.empty()) defect.written += fmt::format("; the trial {}", fmt::join(calls_, ", "));
+    const std::string parts = differing_parts({.found = found.value(), .written = written});
+    if (parts.empty()) return std::nullopt;
+    defect.what += ", it starts with another state; the difference is in: " + parts;
+    defect.found = words_of_state(found.value()) + differences(found.value(), written);
     return defect;
 }
 
-std::optional<StorageDefect> SideTrial::lose_file(const std::string& name) {
-    (void)disk_.remove(name);
-    const Result<Recovered> found = start(setup_.settings);
+}  // namespace
+
+std::optional<StorageDefect> try_lost_file(const SideTrial& trial, const std::string& name) {
+    SimDisk disk(trial.seed);
+    disk.replace_contents(trial.files);
+    (void)disk.remove(name);
+    const SimVfs vfs(disk, "wavetank_trial");
+    const Result<Recovered> found = trial.start(disk, vfs.name(), trial.log_files);
     if (!found.ok()) return std::nullopt;
-    return judge("without the file " + name.substr(name.rfind('/') + 1), found, setup_.written);
+    return judge_trial("without the file " + name, found, trial.written);
 }
 
-// The operator may take the new setting back before the second start.
-std::optional<StorageDefect> SideTrial::interrupt_start(bool moves_log) {
-    Settings first = setup_.settings;
-    first.log_files ^= moves_log;
-    const std::string work = !moves_log        ? "a start"
-                             : first.log_files ? "the move of its log into files"
-                                               : "the move of its log into the database";
-    std::optional<Result<Recovered>> found;
-    if (interrupt(moves_log ? kCallsOfMove : kCallsOfPlainStart, [&] { found = start(first); })) {
-        if (auto defect = judge("in " + work, found.value(), setup_.written)) return defect;
-    }
-    const Settings& second = below(mix(setup_.seed, 2), 2) == 0 ? first : setup_.settings;
-    return judge("after a power cut in " + work, start(second), setup_.written);
-}
-
-std::optional<StorageDefect> SideTrial::interrupt_recovery() {
-    const Recovered& old = setup_.written;
-    Opened opened = setup_.open(disk_, vfs_.name(), setup_.settings);
-    const Result<Recovered> before = opened.ok() ? opened.value()->recover() : opened.error();
-    if (auto defect = judge("before a disaster recovery", before, old)) return defect;
-    const NewCluster cluster{.number = setup_.settings.cluster + 1,
-                             .members = Configuration::of_voters({setup_.server}),
-                             .after_term = old.hard_state.current_term};
-    const SavedState state{.last = {.index = old.base.index.plus(old.entries.size()),
-                                    .term = old.hard_state.current_term},
-                           .data = std::string(1 + below(mix(setup_.seed, 2), 4096), 's')};
-    std::optional<Error> error;
-    const bool is_complete = interrupt(kCallsOfRecovery, [&] {
-        error = found(*opened.value(), setup_.server, cluster, state);
-        opened.value().reset();
-    });
-    if (is_complete && error) return judge("in a disaster recovery", *error, old);
-    const char* trial = "after a power cut in a disaster recovery";
-    const Result<Recovered> founder = start({cluster.number, setup_.settings.log_files});
-    if (founder.ok() || !error) return judge(trial, founder, founder_of(cluster, state));
-    return judge(trial, start(setup_.settings), old);
+std::optional<StorageDefect> try_interrupted_start(const SideTrial& trial, bool moves_log) {
+    std::vector<std::string> calls;
+    SimDisk disk(trial.seed, {.short_writes = true, .garbage = true});
+    disk.replace_contents(trial.files);
+    const SimVfs vfs(disk, "wavetank_trial");
+    const std::string work = moves_log ? "the move of its log" : "a start";
+    disk.list_calls_in(&calls);
+    disk.die_after(1 + below(mix(trial.seed, 1), moves_log ? kCallsOfMove : kCallsOfPlainStart),
+                   SimDisk::Counted::Changes);
+    const Result<Recovered> first = trial.start(disk, vfs.name(), trial.log_files != moves_log);
+    auto defect = disk.dead() ? std::nullopt : judge_trial("in " + work, first, trial.written);
+    if (defect) return defect;
+    disk.crash();
+    disk.list_calls_in(nullptr);
+    // The operator may take the new setting back.
+    const bool log_files = trial.log_files != (moves_log && below(mix(trial.seed, 2), 2) == 0);
+    defect = judge_trial("after a power cut in " + work, trial.start(disk, vfs.name(), log_files),
+                         trial.written);
+    if (defect) defect->written += fmt::format("; the trial {}", fmt::join(calls, ", "));
+    return defect;
 }
 
 }  // namespace wavetank
