@@ -2,10 +2,12 @@
 #pragma once
 
 #include "core/config/block.h"
+#include "core/config/fields.h"
 #include "core/raft/options.h"
 
 namespace wavetank {
 
 void check_fields(const Block& block, Options* options);
+TextTree print_fields(const Options& options, const Options& usual, const Schema& schema);
 
 }  // namespace wavetank

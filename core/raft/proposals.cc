@@ -31,7 +31,7 @@ ProposeStatus Raft::admit(uint64_t bytes) {
     }
     // A proposal larger than the whole limit is accepted if nothing else is uncommitted.
     if (lead_->uncommitted_bytes > 0 &&
-        lead_->uncommitted_bytes + bytes > options_.uncommitted_limit()) {
+        lead_->uncommitted_bytes + bytes > options_.uncommitted_bytes_max) {
         SOMETIMES("a leader refuses a proposal because too many bytes are uncommitted");
         return ProposeStatus::Busy;
     }
@@ -50,7 +50,7 @@ bool Raft::has_backlog() {
     const bool is_old = saturated_difference(log_clock_.now(), oldest) > period;
     if (is_old)
         small_bursts_until_ = now_ + options_.election_timeout_max * kTimeoutsWithSmallBursts;
-    if (options_.uncommitted_bytes_max > 0 && now_ >= small_bursts_until_) return false;
+    if (options_.large_bursts && now_ >= small_bursts_until_) return false;
     const uint64_t burst = options_.sizes.burst_bytes / (is_old ? kBurstsOfOldBacklog : 1);
     return lead_->uncommitted_bytes > lead_->committed_lately.sum(now_, period) + burst;
 }

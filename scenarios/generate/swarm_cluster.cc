@@ -54,6 +54,7 @@ void draw_flow(Draws& draws, Setup* setup) {
     options.writes_in_flight_max =
         static_cast<uint32_t>(draws.between("writes_in_flight_max", {1, 4}));
     sometimes("uncommitted_bytes_max", 25, &options.uncommitted_bytes_max, {64, 8192});
+    options.large_bursts = options.uncommitted_bytes_max != Options().uncommitted_bytes_max;
     sometimes("pending_reads_max", 25, &options.pending_reads_max, {1, 4});
     sometimes("open_proposals_max", 25, &options.open_proposals_max, {1, 4});
     options.forward_proposals = draws.happens("forward_proposals", 50);
@@ -127,6 +128,7 @@ void draw_tight_bounds(Draws& draws, Setup* setup) {
     tight("window.messages_max", &options.window_messages_max, 1);
     tight("writes_in_flight_max", &options.writes_in_flight_max, 1);
     tight("uncommitted_bytes_max", &options.uncommitted_bytes_max, 1);
+    options.large_bursts |= options.uncommitted_bytes_max == 1;
     tight("pending_reads_max", &options.pending_reads_max, 1);
     tight("open_proposals_max", &options.open_proposals_max, 1);
     tight("snapshot_transfers_max", &options.snapshot_transfers_max, 1);

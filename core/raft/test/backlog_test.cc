@@ -10,8 +10,10 @@ namespace {
 
 class BacklogTest : public testing::Test {
  protected:
-    explicit BacklogTest(uint64_t limit = 0)
-        : core_({.options = {.uncommitted_bytes_max = limit, .sizes = {.burst_bytes = 32'000}}}) {
+    explicit BacklogTest(uint64_t limit = 64 << 20, bool large_bursts = false)
+        : core_({.options = {.uncommitted_bytes_max = limit,
+                             .sizes = {.burst_bytes = 32'000},
+                             .large_bursts = large_bursts}}) {
         core_.become_leader();
         core_.acknowledge_all(2);
     }
@@ -44,9 +46,14 @@ TEST_F(BacklogTest, TheLimitGrowsWithWhatIsCommitted) {
     EXPECT_EQ(fill(), 33) << "what it could do long ago does not count";
 }
 
+TEST(UncommittedLimit, AProgramCanReadItsDefault) {
+    EXPECT_EQ(Options().uncommitted_bytes_max, 64U << 20);
+    EXPECT_FALSE(Options().large_bursts);
+}
+
 class WrittenLimitTest : public BacklogTest {
  protected:
-    WrittenLimitTest() : BacklogTest(300'000) {}
+    WrittenLimitTest() : BacklogTest(300'000, true) {}
 };
 
 TEST_F(WrittenLimitTest, ReplacesTheBurstUnlessABacklogWasOldLately) {
