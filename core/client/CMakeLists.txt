@@ -1,3 +1,3 @@
 wavetank_layer(NAME core/client
-    SOURCES ask_status.cc members_change.cc session.cc
-    DEPS core/base core/env)
+    SOURCES ask_status.cc members_change.cc patience.cc session.cc
+    DEPS core/base core/env core/raft)

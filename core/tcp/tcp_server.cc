@@ -66,7 +66,8 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
                             .sent = shown_.sent.load(std::memory_order_relaxed)},
                 .disk_silence = disk_silence(),
                 .term = Term(shown_.term.load(std::memory_order_relaxed)),
-                .leader = ServerId(shown_.leader.load(std::memory_order_relaxed))};
+                .leader = ServerId(shown_.leader.load(std::memory_order_relaxed)),
+                .busy = shown_.busy.load(std::memory_order_relaxed)};
     }
 
  private:
@@ -77,6 +78,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     void reply(ClientReply reply) override {
         if (reply.status == ReplyStatus::Refused && !replica_->taking_snapshot())
             serves_snapshot_until_ = {};
+        if (reply.status == ReplyStatus::Busy) ++counts_.busy;
         acceptor_.reply(reply);
     }
     void write(Write& write) override { writes_.push_back(std::exchange(write, Write{})); }
@@ -205,7 +207,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     Instant stop_by_ = Instant::never();
     struct {
         std::atomic<uint64_t> turns = 0, steps = 0, commits = 0, writes = 0, received = 0, sent = 0,
-                              term = 0;
+                              term = 0, busy = 0;
         std::atomic<uint32_t> leader = 0;
     } shown_;  // a copy of `counts_` for other threads
 
@@ -502,6 +504,7 @@ void RealServer::show_counts() {
     counts_.commits = replica_->commits();
     counts_.writes = worker_->writes();
     shown_.turns.store(counts_.turns, std::memory_order_relaxed);
+    shown_.busy.store(counts_.busy, std::memory_order_relaxed);
     shown_.steps.store(counts_.steps, std::memory_order_relaxed);
     shown_.commits.store(counts_.commits, std::memory_order_relaxed);
     shown_.writes.store(counts_.writes, std::memory_order_relaxed);

@@ -109,7 +109,8 @@ class TcpServer {
         // pending. Always current.
         Duration disk_silence;
         Term term;
-        ServerId leader;  // zero: none is known
+        ServerId leader;    // zero: none is known
+        uint64_t busy = 0;  // requests of clients that were answered with Busy
     };
     // The values at the end of the last turn. Can be called from any thread.
     virtual Counts counts() const = 0;

@@ -389,6 +389,29 @@ TEST_F(SessionTest, ExpiryMayBeToldDuringThePause) {
     EXPECT_FALSE(session_.ended_in_vain()) << "one copy had no answer in time";
 }
 
+TEST_F(SessionTest, ACommandThatWasAlwaysRefusedHadNoEffect) {
+    transport_.servers[1] = says(ReplyStatus::Busy, 1);
+    EXPECT_EQ(call(), std::nullopt);
+    EXPECT_TRUE(session_.had_no_effect());
+    EXPECT_TRUE(session_.met_overload());
+    transport_.servers[1] = in_turn({says(ReplyStatus::Unknown, 1), says(ReplyStatus::Busy, 1)});
+    EXPECT_EQ(call(), std::nullopt);
+    EXPECT_FALSE(session_.had_no_effect());
+    transport_.servers[1] = in_turn({says(ReplyStatus::Busy, 1), opens()});
+    EXPECT_EQ(call(), "done");
+    EXPECT_FALSE(session_.had_no_effect());
+    EXPECT_FALSE(session_.met_overload());
+}
+
+TEST_F(SessionTest, SilenceIsNoOverloadAndLeavesDoubt) {
+    EXPECT_EQ(call(), std::nullopt);
+    EXPECT_FALSE(session_.had_no_effect());
+    EXPECT_FALSE(session_.met_overload());
+    shared_.lost(shared_.id());
+    EXPECT_EQ(call(), std::nullopt);
+    EXPECT_TRUE(session_.had_no_effect()) << "without a session, the command is not sent";
+}
+
 TEST_F(SessionTest, LanesNumberTheirCommandsTogether) {
     ClientSession::Options other = options();
     other.client = ClientId(6);

@@ -1,7 +1,8 @@
 // ClientLoop: a client process. It runs any number of lanes. Each lane is a fiber that runs plain
 // blocking code over a ClientTransport (core/client). All lanes share one thread and one connection
 // to each server. A lane that waits for a reply uses no processor time. Requests that several lanes
-// make at the same time are sent with one system call.
+// make at the same time are sent with one system call. A request stays at a server that leads
+// (core/client/patience.h).
 //
 // When a connection is lost, its lanes are told by a reply, so that they need not wait for their
 // deadlines. A request that was not sent had no effect (NotLeader). For a request that was sent,
