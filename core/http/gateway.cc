@@ -50,13 +50,6 @@ void fit_into_file_limit(HttpLimits& limits, const OperatorLog& log) {
     limits.connections_max = room;
 }
 
-HttpAnswer too_many(const std::string& what, bool wants_events = false) {
-    if (wants_events) return EventStream::come_back_later("too many " + what);
-    HttpAnswer answer = refusal(503, fmt::format("too many {}; nothing was done", what));
-    answer.fields.emplace_back("Retry-After", "1");
-    return answer;
-}
-
 class RealGateway final : public Gateway, public HttpConnection::User {
  public:
     RealGateway(Setup setup, std::unique_ptr<ClientLoop> loop, tcp::acceptor acceptor);
@@ -93,6 +86,7 @@ class RealGateway final : public Gateway, public HttpConnection::User {
     void on_end(HttpConnection& connection) override;
 
     Routes::Setup routes();
+    HttpAnswer too_many(const std::string& what, bool wants_events = false);
     void run();
     void accept();
     void enter(tcp::socket socket);
@@ -168,6 +162,14 @@ Routes::Setup RealGateway::routes() {
                 },
             .operation_timeout = setup_.lanes.operation_timeout,
             .change_timeout = setup_.lanes.change_timeout};
+}
+
+HttpAnswer RealGateway::too_many(const std::string& what, bool wants_events) {
+    ++counts_.overloaded;
+    if (wants_events) return EventStream::come_back_later("too many " + what);
+    HttpAnswer answer = refusal(503, fmt::format("too many {}; nothing was done", what));
+    answer.fields.emplace_back("Retry-After", "1");
+    return answer;
 }
 
 void RealGateway::run() {

@@ -18,6 +18,7 @@ struct HttpCounts {
     uint64_t connections = 0;              // open now
     uint64_t accepted = 0;                 // since the start
     uint64_t in_progress = 0;              // requests that wait for the cluster now
+    uint64_t overloaded = 0;               // requests that were refused because of an overload
 };
 
 struct ServerFigures {

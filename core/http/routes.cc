@@ -206,6 +206,7 @@ void Routes::refuse(const std::string& what, const Done& done) {
 
 void Routes::begin(Purpose purpose, Lanes::Job job, const Done& done) {
     if (lanes_.begin(purpose, std::move(job))) return;
+    ++overloaded_;
     done(unavailable("too many requests are in progress; nothing was done"));
 }
 
@@ -276,7 +277,12 @@ void Routes::no_reply(ClientSession& session, bool reads, const std::string& req
                       const Done& done) {
     if (const auto refused = refusal_by_cluster(session)) return done(*refused);
     const std::string patience = to_string(setup_.operation_timeout);
-    if (reads) {
+    if (session.met_overload() && (reads || session.had_no_effect())) {
+        ++overloaded_;
+        done(unavailable(fmt::format(
+            "Nothing was done: the cluster is overloaded, and had no room for this within {}",
+            patience)));
+    } else if (reads) {
         refuse(fmt::format("No answer within {}", patience), done);
     } else if (session.name().sequence == 0) {
         refuse(fmt::format("Nothing was done: no session could be opened within {}", patience),
@@ -284,6 +290,8 @@ void Routes::no_reply(ClientSession& session, bool reads, const std::string& req
     } else if (session.ended_in_vain()) {
         done(unavailable(
             "Nothing was done: the cluster had ended the gateway's session; ask again"));
+    } else if (session.had_no_effect()) {
+        refuse(fmt::format("Nothing was done: no server accepted this within {}", patience), done);
     } else {
         done(refusal(
             504,
@@ -503,6 +511,7 @@ void Routes::metrics(const Call& call) {
         }
         figures.counts = setup_.server_counts();
         figures.http = setup_.http_counts();
+        figures.http.overloaded += overloaded_;
         figures.process = process_figures();
         done({.content_type =
                   plain ? OpenMetricsText::kPrometheusContentType : OpenMetricsText::kContentType,

@@ -104,6 +104,7 @@ class Routes {
     Lanes& lanes_;
     SharedWatches& watches_;
     const Setup setup_;
+    uint64_t overloaded_ = 0;  // see HttpCounts
 };
 
 }  // namespace wavetank

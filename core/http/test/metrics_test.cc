@@ -31,8 +31,12 @@ ServerFigures figures() {
                        .commits = 3,
                        .writes = UINT64_MAX,
                        .syncs = 17,
-                       .traffic = {.received = 11, .sent = 12}},
-            .http = {.answers = {{200, 5}, {404, 6}}, .connections = 7, .accepted = 8},
+                       .traffic = {.received = 11, .sent = 12},
+                       .busy = 13},
+            .http = {.answers = {{200, 5}, {404, 6}},
+                     .connections = 7,
+                     .accepted = 8,
+                     .overloaded = 14},
             .process = {.cpu_seconds = 1.5, .resident_bytes = 4096, .open_files = 9}};
 }
 
@@ -71,6 +75,8 @@ TEST(MetricsTest, AllOfItIsOpenMetrics) {
         {"wavetank_storage_syncs_total", "17"},
         {"wavetank_loop_turns_total", "1"},
         {"wavetank_loop_steps_total", "2"},
+        {"wavetank_requests_refused_total", "13"},
+        {"wavetank_http_requests_refused_total", "14"},
         {"wavetank_storage_commits_total", "3"},
         {"wavetank_storage_writes_total", "18446744073709551615"},
         {"wavetank_network_received_bytes_total", "11"},
