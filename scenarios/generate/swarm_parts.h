@@ -75,6 +75,8 @@ void draw_changes_behind_entries(Draws& draws, Setup* setup);
 void draw_overload(Draws& draws, Setup* setup);
 // One message takes longer than an election timeout.
 void draw_large_messages(Draws& draws, Setup* setup);
+// The links from the leader become so slow that a message takes many election timeouts.
+void draw_trickling_leader(Draws& draws, Setup* setup);
 void draw_interrupted_snapshots(Draws& draws, Setup* setup);
 // Disks that are slower than elections.
 void draw_slow_elections(Draws& draws, Setup* setup);

@@ -47,6 +47,13 @@ void draw_overload(Draws& draws, Setup* setup) {
     workload.operation_timeout =
         workload.request_timeout * static_cast<int64_t>(draws.scaled("overload.attempts", {2, 16}));
     workload.backoff = uniform({}, milliseconds(200));
+    // Replies fill the link of each client. Copies of reads would keep it full for ever.
+    if (draws.happens("overload.reads", 35)) {
+        workload.patient = true;
+        workload.mix.get = 6;
+        workload.keys = 8;
+        setup->client_network.bytes_per_second = setup->network.bytes_per_second / workload.clients;
+    }
     const Target all{.kind = TargetKind::All};
     const Duration lasts = draws.scaled_time("overload.lasts", {milliseconds(100), {8, 15}});
     const Duration period = seconds(1);
@@ -82,6 +89,23 @@ void draw_large_messages(Draws& draws, Setup* setup) {
     nemesis.clog = nemesis.transfer = 1;
     setup->nemesis = nemesis;
     setup->duration = seconds(5);
+}
+
+void draw_trickling_leader(Draws& draws, Setup* setup) {
+    const auto bytes = static_cast<uint32_t>(draws.scaled("trickle.bytes", {4000, 16'000}));
+    slow_links(bytes, 100, setup);
+    setup->options.forward_proposals = draws.happens("trickle.forward_proposals", 30);
+    setup->workload.think = uniform({}, milliseconds(500));
+    ChangeLinks trickle{.change = LinkChange::Quality,
+                        .from = {.kind = TargetKind::Leader},
+                        .to = {.kind = TargetKind::Followers},
+                        .lasts = seconds(4)};
+    trickle.quality.bytes_per_second = bytes / draws.between("trickle.seconds", {1, 4});
+    setup->duration = seconds(4);
+    setup->timeline = {{.when = Expect{.metric = Metric::OperationsOk, .min = 1},
+                        .within = seconds(10),
+                        .action = trickle,
+                        .label = "step 1"}};
 }
 
 // Partitions and crashes leave groups of every size, also of exactly one half.

@@ -127,7 +127,8 @@ inline bool Network::happens(MessageFate fate, bool by_chance, uint32_t place, u
 bool Network::pass_bottleneck(Link& link, Instant now, uint64_t bytes, Instant& leaves) {
     __extension__ using WideRate = unsigned __int128;
     const LinkQuality& quality = link.profile->quality;
-    const Instant start = std::max(now, link.busy_until);
+    Instant& busy_until = (link.queue_of != nullptr ? *link.queue_of : link).busy_until;
+    const Instant start = std::max(now, busy_until);
     const WideRate waiting =
         static_cast<WideRate>((start - now).nanos) * quality.bytes_per_second / 1'000'000'000;
     if (waiting + (bytes > quality.queue_bytes_max ? 1 : bytes) > quality.queue_bytes_max) {
@@ -135,7 +136,7 @@ bool Network::pass_bottleneck(Link& link, Instant now, uint64_t bytes, Instant& 
         return false;
     }
     leaves = start + transfer_time(bytes, quality.bytes_per_second);
-    link.busy_until = leaves;
+    busy_until = leaves;
     congestion_.delay_nanos += static_cast<uint64_t>((leaves - now).nanos);
     return true;
 }
@@ -157,6 +158,7 @@ Network::Arrivals Network::draw(Link& link, uint32_t place, Instant now, uint64_
     Arrivals arrivals;
     const bool twice = drawn(quality.duplicate, ChanceKind::LinkDuplicate, ordinal);
     arrivals.count = is(MessageFate::Duplicated, twice) ? 2 : 1;
+    duplicated_ += arrivals.count - 1;
     for (uint32_t copy = 0; copy < arrivals.count; ++copy) {
         const uint64_t name = ordinal * 2 + copy;
         if (is(MessageFate::Corrupted, drawn(quality.corrupt, ChanceKind::LinkCorrupt, name),

@@ -93,7 +93,16 @@ class Network {
     uint64_t hindered(Direction direction) const { return link_of(direction).hindered; }
     void on_lost(Direction direction) {
         link_of(direction).greeted = false;
+        ++link_of(direction).lost;
         if (is_cut(direction)) ++link_of(direction).hindered;
+    }
+    // All that were lost, for any reason.
+    uint64_t lost(Direction direction) const { return link_of(direction).lost; }
+    // The messages of all links that arrive twice.
+    uint64_t duplicated() const { return duplicated_; }
+    // From now on, messages in `direction` wait in the queue of the link `other`.
+    void share_bandwidth(Direction direction, Direction other) {
+        link_of(direction).queue_of = &link_of(other);
     }
     // What limited bandwidth has done to all messages so far.
     struct Congestion {
@@ -165,6 +174,8 @@ class Network {
         bool greeted = false;
         std::vector<EventQueue::What> held;
         uint64_t hindered = 0;
+        uint64_t lost = 0;
+        Link* queue_of = nullptr;  // the link whose `busy_until` counts; null: this one
     };
 
     // Identifies a link in keyed random choices.
@@ -207,6 +218,7 @@ class Network {
     uint64_t overrides_ = 0;  // links whose present quality is not their standing one
     bool any_holds_ = false;  // a link has had such a quality
     uint64_t hold_draws_ = 0;
+    uint64_t duplicated_ = 0;
 };
 
 }  // namespace wavetank

@@ -45,12 +45,18 @@ Duration round_of_client(const Setup& setup) {
     return (clients.request_timeout + largest_latency(clients.backoff)) * int64_t{setup.servers};
 }
 
+// A patient client does not repeat a request that is only late.
+Duration time_with_leader(const Setup& setup) {
+    return setup.workload.patient ? setup.workload.operation_timeout : Duration();
+}
+
 // If messages can be lost, a client usually needs some more rounds.
 Duration time_to_find_leader(const Setup& setup) {
     const bool lossy = chance_of_attempt(setup) < kCertain || !setup.message_faults.empty() ||
                        setup.network.bytes_per_second > 0 ||
                        setup.client_network.bytes_per_second > 0;
-    return round_of_client(setup) * (lossy ? 8 : 2) + slowest_round_trip(setup).total() * 3;
+    return time_with_leader(setup) + round_of_client(setup) * (lossy ? 8 : 2) +
+           slowest_round_trip(setup).total() * 3;
 }
 
 // The time for so many attempts that all fail less than once in a billion waits; at least `usual`.
@@ -67,7 +73,8 @@ std::optional<Duration> unlucky_wait(const Setup& setup, Duration usual) {
         if (++attempts > kAttemptsMax) return std::nullopt;
     }
     const Duration attempt = longest_election_timeout(setup) +
-                             slowest_round_trip(setup).total() * 4 + round_of_client(setup);
+                             slowest_round_trip(setup).total() * 4 + round_of_client(setup) +
+                             time_with_leader(setup);
     if (attempts > INT64_MAX / 4 / attempt.nanos) return std::nullopt;
     return std::max(usual, recovery_time(setup) + attempt * attempts);
 }
@@ -103,12 +110,15 @@ bool room_for_all(const Setup& setup) {
     };
     const auto has_places = [clients](const Options& options) {
         return options.open_proposals_max > clients && options.pending_reads_max > clients &&
-               options.uncommitted_limit() >= 1 << 20;
+               options.uncommitted_bytes_max >= 1 << 20;
     };
     // A command has up to two values.
     const uint64_t burst = clients * (2 * uint64_t{setup.workload.value_bytes} + kMessageHeadBytes);
+    // The window of a patient client is a quarter of that, and replies may have many appends.
+    const uint64_t needed =
+        setup.workload.patient ? burst * 4 * (setup.workload.appends_in_a_row_max + 1) : burst;
     const bool fits =
-        !setup.system.empty() || burst <= Sizes().divided_by(setup.sizes_divided_by).burst_bytes;
+        !setup.system.empty() || needed <= Sizes().divided_by(setup.sizes_divided_by).burst_bytes;
     return fits && has_room(setup.sessions) && has_places(setup.options) &&
            std::all_of(setup.server_sessions.begin(), setup.server_sessions.end(),
                        [&](const SessionsSetup& own) { return has_room(own.sessions); }) &&
@@ -206,10 +216,11 @@ ClientDuties::Setup client_duties_of(const Setup& setup) {
             .keep_alive = stops ? Duration() : workload.keep_alive};
 }
 
+// When a patient client must repeat a request is a matter of PatienceRules.
 ClientRules::Setup client_rules_of(const Setup& setup) {
     return {.servers = setup.servers,
             .clients = streams(setup.workload),
-            .request_timeout = setup.workload.request_timeout,
+            .request_timeout = std::max(setup.workload.request_timeout, time_with_leader(setup)),
             .operation_timeout = setup.workload.operation_timeout,
             .pause_max = std::max(largest_latency(setup.workload.backoff), kBackoffMin)};
 }

@@ -141,6 +141,23 @@ void Judge::on_apply(ServerId server, const AppliedEntry& application) {
         library_log_->on_library_apply(application, {findings_.event(), world_->now()});
     if (setup_.workload.repeats > 0 && application.executed) note_request_id(application);
     servers_->on_apply(server, application);
+    if (!application.executed || !are_refusals_final()) return;
+    if (const auto lie =
+            no_effect_.on_executed(application.index, application.entry, world_->now()))
+        findings_.report(kSessionRules, lie->words, {}, subject_of(lie->client));
+}
+
+void Judge::on_no_effect(const Operation& operation) {
+    if (!are_refusals_final()) return;
+    const CommandName name{operation.session, operation.sequence};
+    if (const auto lie = no_effect_.on_claim(operation.client, name, operation.invoked_at))
+        findings_.report(kSessionRules, lie->words, {}, subject_of(lie->client));
+}
+
+// An entry that a server has reported as lost may return if committed data is lost. Other Rafts do
+// not promise that a refused command has no effect.
+bool Judge::are_refusals_final() const {
+    return can_.shows_core && !restored_ && !lineage_ && !setup_.beyond_limit;
 }
 
 void Judge::note_request_id(const AppliedEntry& application) {
@@ -239,11 +256,16 @@ void Judge::on_ask(uint32_t client, ServerId to, const ClientRequest& request) {
     if (!restored_)
         report(client_duties_.on_request(client, request, world_->now()), ClientId(client + 1));
     report(client_rules_.on_request(client, to, request, world_->now()), ClientId(client + 1));
+    if (!Clients::is_patient(setup_.workload, client)) return;
+    const PatienceRules::Lane lane{Clients::number_at(setup_.workload, client), client};
+    report(patience_rules_.on_request(lane, to, request.request, world_->now()),
+           ClientId(client + 1));
 }
 
 void Judge::on_answer(uint32_t client, const ClientReply& reply) {
     client_duties_.on_reply(client, reply, world_->now());
     client_rules_.on_reply(client, reply, world_->now());
+    patience_rules_.on_reply(client, reply);
 }
 
 void Judge::report(const std::optional<std::string>& complaint, ClientId client) {

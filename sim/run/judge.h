@@ -14,6 +14,8 @@
 #include "sim/check/clients/client_duties.h"
 #include "sim/check/clients/client_rules.h"
 #include "sim/check/clients/lineage.h"
+#include "sim/check/clients/no_effect_claims.h"
+#include "sim/check/clients/patience_rules.h"
 #include "sim/check/clients/replies.h"
 #include "sim/check/clients/service.h"
 #include "sim/check/clients/watches.h"
@@ -91,11 +93,16 @@ class Judge final : public Observer, public ClientObserver {
     void on_complete(const Operation& operation) override;
     void on_ask(uint32_t client, ServerId to, const ClientRequest& request) override;
     void on_answer(uint32_t client, const ClientReply& reply) override;
+    void on_heard(uint32_t process, ServerId from, const ClientReply& reply) override {
+        patience_rules_.on_heard(process, from, reply, world_->now());
+    }
+    void on_no_effect(const Operation& operation) override;
 
  private:
     WAVETANK_OUTLINE void follow_watches(const Observation& now);
     WAVETANK_OUTLINE void judge_watches();
     void judge_service();
+    bool are_refusals_final() const;
     void note_request_id(const AppliedEntry& application);
     void compare_states(const FinalState& state, Checks& checks);
     std::vector<Operation> what_counts(const std::vector<Operation>& operations) const;
@@ -112,6 +119,8 @@ class Judge final : public Observer, public ClientObserver {
     SlowWork slow_work_{longest_election_timeout(setup_)};
     ClientRules client_rules_;
     ClientDuties client_duties_;
+    PatienceRules patience_rules_{setup_.workload.request_timeout};
+    NoEffectClaims no_effect_;
     std::optional<Replies> replies_;  // with Setup::judged_by_log, or if clients watch
     std::optional<Watches> watches_;  // if clients may watch
     std::vector<ServerId> changed_;   // these may have had to tell watchers in the last event

@@ -54,6 +54,8 @@ Client::Client(Clients& owner, uint32_t position, SharedSession& shared, Kind ki
                session_options(owner.world_, owner.setup_, position,
                                kind.is_probe ? owner.probe_timeout_ : Duration())),
       fiber_(stacks_of_thread(), [this] { live(); }) {
+    if (Clients::Process* process = owner.process_at(position))
+        patient_.emplace(process->patience, static_cast<Host&>(*this));
     if (owner.setup_.commands.empty()) return;
     text_.emplace(owner.setup_, owner.world_.chance(), position, kind.reads_only);
 }
@@ -66,6 +68,50 @@ void Client::send(ServerId to, const ClientRequest& request) {
     if (owner_.observer_ != nullptr) owner_.observer_->on_ask(position_, to, request);
     request_ = request.request;
     owner_.world_.request(position_, to, request);
+}
+
+// The observer learns where the request is meant to go, even if it is kept back.
+void Client::send_in_turn(ServerId to, const ClientRequest& request, Duration patience,
+                          Instant give_up) {
+    if (!patient_) return send(to, request);
+    if (owner_.observer_ != nullptr) owner_.observer_->on_ask(position_, to, request);
+    if (std::exchange(request_, request.request) != request.request) inbox_.clear();
+    if (!patient_->await_turn(request, {to, patience, give_up})) return;
+    waits_at_ = to;
+    breaks_ = breaks(to);
+    owner_.world_.request(position_, to, request);
+}
+
+Instant Client::reply_deadline(Duration patience, Instant give_up) {
+    if (!patient_) return ClientTransport::reply_deadline(patience, give_up);
+    const Instant until = patient_->await_reply({waits_at_, patience, give_up});
+    waits_at_ = ServerId();
+    return until;
+}
+
+void Client::refuse(ReplyStatus status, ServerId leader) {
+    on_reply({ClientId(position_ + 1), request_, status, leader});
+}
+
+void Client::ask_status(ServerId server, bool) {
+    const uint32_t line = Clients::first_status_line(owner_.setup_) +
+                          Clients::number_at(owner_.setup_, position_) - 1;
+    const uint64_t number = ++owner_.process_at(position_)->questions;
+    owner_.world_.request(line, server, {ClientId(line + 1), number, RequestKind::Status});
+}
+
+uint64_t Client::breaks(ServerId server) const {
+    const World& world = owner_.world_;
+    const uint32_t here = world.endpoint_of_client(position_);
+    const uint32_t there = server.value() - 1;
+    return world.network().lost({here, there}) + world.network().lost({there, here}) +
+           world.node(there).incarnation();
+}
+
+void Client::check_connection(ServerId server) {
+    if (waits_at_ != server || breaks(server) == breaks_) return;
+    SOMETIMES("a patient client notices that its connection is broken");
+    on_reply({ClientId(position_ + 1), request_, ReplyStatus::Unknown});
 }
 
 Duration Client::backoff(uint64_t) {
@@ -93,12 +139,14 @@ std::optional<ClientReply> Client::receive(Instant deadline) {
     while (inbox_.empty()) {
         if (now() >= deadline) {
             patience_ = {};
+            if (patient_) patient_->leave_window();
             return std::nullopt;
         }
         wait(deadline, true);
     }
     ClientReply reply = std::move(inbox_.front());
     inbox_.pop_front();
+    if (patient_) patient_->on_reply(reply);
     return reply;
 }
 
@@ -152,6 +200,7 @@ void Client::on_reply(ClientReply reply) {
             attempt_.refused_by.insert(owner_.world_.reply_sender());
         }
     }
+    if (patient_ && reply.request != request_) return;
     inbox_.push_back(std::move(reply));
     if (wants_reply_) fiber_.resume();
 }
@@ -272,9 +321,11 @@ std::optional<std::string> Client::talk(const Call& call) {
     const uint64_t number = careless ? invoked_ - 1 : invoked_;
     command_before_ = command;
     const std::string id = repeats > 0 ? fmt::format("{}/{}", position_, number) : "";
+    had_no_effect_ = !read_only;
     while (true) {
         std::optional<std::string> reply =
             talking([&] { return session_.call(read_only, command, id); });
+        had_no_effect_ &= session_.had_no_effect();
         const bool refused = !session_.refused().empty();
         if (reply || refused || repeats == 0 || !owner_.running_) return reply;
         SOMETIMES("a restarted client repeats a command by its request id");
@@ -297,6 +348,7 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, PendingNotes
         owner_.observer_->on_invoke(operations[place]);
     }
 
+    const uint64_t duplicated = owner_.world_.network().duplicated();
     const std::optional<std::string> reply = talk(call);
     if (reply && text_) text_->heard(*reply);
     // A store gets a write only once, and a server whose disk hangs may keep it. The repetitions
@@ -326,6 +378,10 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, PendingNotes
         owner_.history_.complete(place, ok ? OperationOutcome::Ok : without_answer,
                                  reply.value_or(""), now());
         owner_.observer_->on_complete(operations[place]);
+        // The twin of a refused request, or of a forwarded one, may be accepted.
+        if (had_no_effect_ && !call.read_only() &&
+            duplicated == owner_.world_.network().duplicated())
+            owner_.observer_->on_no_effect(operations[place]);
     }
     if (ok && kind_.is_probe) {
         owner_.probe_answered_ = true;
@@ -356,6 +412,11 @@ Clients::Clients(World& world, const WorkloadSetup& setup, uint32_t extra, Clien
       backoff_(setup.backoff),
       observer_(observer),
       clients_(positions(setup, extra)) {
+    // Smaller sizes of the servers shrink the clients' window, too.
+    const uint64_t burst_bytes = PatientProcess::Window::kBurstBytes *
+                                 world.node(0).options().sizes.burst_bytes / Sizes().burst_bytes;
+    for (uint32_t line = first_status_line(setup); line < first_extra(setup); ++line)
+        processes_.push_back({PatientProcess(burst_bytes)});
     std::size_t position = 0;
     for (uint32_t client = 0; client < setup.clients; ++client) {
         SharedSession& shared = sessions_.emplace_back();
@@ -378,7 +439,20 @@ Clients::Clients(World& world, const WorkloadSetup& setup, uint32_t extra, Clien
 Client& Clients::add(std::size_t position, Client::Kind kind, SharedSession& shared) {
     clients_[position] =
         std::make_unique<Client>(*this, static_cast<uint32_t>(position), shared, kind);
+    Process* const process = process_at(static_cast<uint32_t>(position));
+    if (process == nullptr) return *clients_[position];
+    process->lanes.push_back(clients_[position].get());
+    const uint32_t own = world_.endpoint_of_client(static_cast<uint32_t>(position));
+    const uint32_t first = world_.endpoint_of_client(process->lanes.front()->position());
+    for (uint32_t server = 0; server < world_.servers(); ++server) {
+        world_.network().share_bandwidth({own, server}, {first, server});
+        world_.network().share_bandwidth({server, own}, {server, first});
+    }
     return *clients_[position];
+}
+
+Clients::Process* Clients::process_at(uint32_t position) {
+    return is_patient(setup_, position) ? &processes_[number_at(setup_, position) - 1] : nullptr;
 }
 
 void Clients::start() {
@@ -389,6 +463,7 @@ void Clients::start() {
 
 uint32_t Clients::number_at(const WorkloadSetup& setup, uint32_t position) {
     if (position >= first_extra(setup)) return 1;
+    if (position >= first_status_line(setup)) return position - first_status_line(setup) + 1;
     position %= first_watcher(setup);
     if (position < first_reader(setup)) return position / setup.lanes + 1;
     return setup.clients + position - first_reader(setup) + 1;
@@ -505,11 +580,23 @@ bool Clients::read_back() {
 }
 
 void Clients::on_reply(uint32_t client, ClientReply reply) {
-    clients_[client]->on_reply(std::move(reply));
+    Process* const process = process_at(client);
+    if (process == nullptr) return clients_[client]->on_reply(std::move(reply));
+    const ServerId from = world_.reply_sender();
+    if (observer_ != nullptr) observer_->on_heard(number_at(setup_, client), from, reply);
+    process->patience.on_reply(from, reply, world_.now());
+    if (client < first_status_line(setup_)) {
+        clients_[client]->on_reply(std::move(reply));
+    } else {
+        // A lane that runs may add its watcher.
+        for (Client* lane : std::vector(process->lanes)) lane->check_connection(from);
+    }
+    process->patience.resume_due(world_.now());
 }
 
 void Clients::on_timer(uint32_t client, uint32_t token) {
     clients_[client]->on_timer(token);
+    if (Process* const process = process_at(client)) process->patience.resume_due(world_.now());
 }
 
 }  // namespace wavetank

@@ -8,6 +8,9 @@
 // All lanes of a workload client share a session, and so do all extra clients. The session of the
 // extra clients is opened as early as possible. So if a timeline sends a command to a certain
 // server, the command is the next message that this server gets from them.
+//
+// With WorkloadSetup::patient, the lanes and watchers of a client form a process. It asks servers
+// for their status from a position of its own, as a real one does over its second connection.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +21,7 @@
 #include <string>
 #include <vector>
 
+#include "core/client/patience.h"
 #include "core/client/session.h"
 #include "core/fiber/fiber.h"
 #include "sim/record/history.h"
@@ -37,6 +41,10 @@ class ClientObserver {
     // for.
     virtual void on_ask(uint32_t, ServerId, const ClientRequest&) {}
     virtual void on_answer(uint32_t, const ClientReply&) {}
+    // Before on_answer: the patient process with this number gets a reply, wanted or not.
+    virtual void on_heard(uint32_t, ServerId, const ClientReply&) {}
+    // After on_complete: this write has no answer, and its client is sure that it had no effect.
+    virtual void on_no_effect(const Operation&) {}
 };
 
 // Is told when each operation begins and ends. `client` is a position. With a rate, an operation
@@ -51,7 +59,7 @@ class OperationTimer {
 class Clients;
 
 // A client, or one lane of a client: a fiber, a session, and an inbox for replies.
-class Client final : public ClientTransport {
+class Client final : public ClientTransport, private PatientLane::Host {
  public:
     struct Kind {
         bool draws = false;  // draws operations of the workload, in addition to extra ones
@@ -81,10 +89,14 @@ class Client final : public ClientTransport {
     };
     const Attempt& attempt() const { return attempt_; }
     void invoke(Extra operation);
+    uint32_t position() const { return position_; }
     void begin() { fiber_.resume(); }
     void wake();
     void on_reply(ClientReply reply);
     void on_timer(uint32_t token);
+    // If a message to or from `server` was lost, or that server has restarted, a patient client's
+    // connection is broken. It notices that now.
+    void check_connection(ServerId server);
     // True if no operation is open or waiting.
     bool free() const { return waiting_.empty() && !open_; }
     // True if it also does not wait for another answer to a query.
@@ -96,10 +108,22 @@ class Client final : public ClientTransport {
     // --- ClientTransport ---
     Instant now() override;
     void send(ServerId to, const ClientRequest& request) override;
+    void send_in_turn(ServerId to, const ClientRequest& request, Duration patience,
+                      Instant give_up) override;
+    Instant reply_deadline(Duration patience, Instant give_up) override;
     std::optional<ClientReply> receive(Instant deadline) override;
     Duration backoff(uint64_t attempt) override;
 
  private:
+    // --- PatientLane::Host ---
+    bool has_reply() const override { return !inbox_.empty(); }
+    void wait_for_reply(Instant deadline) override { wait(deadline, true); }
+    void resume() override { fiber_.resume(); }
+    void refuse(ReplyStatus status, ServerId leader) override;
+    void ask_status(ServerId server, bool is_overdue) override;
+
+    // Grows with each event that would break a real connection to `server`.
+    uint64_t breaks(ServerId server) const;
     void live();
     // Returns the reply of the state machine, or nothing if the outcome is unknown.
     std::optional<std::string> talk(const Call& call);
@@ -151,7 +175,11 @@ class Client final : public ClientTransport {
     uint64_t answered_in_ = 0;  // the event in which a server sent the answer to it
     Duration patience_;         // see Extra; zero after the first wait
     Attempt attempt_;
-    Fiber fiber_;  // must be last: its destructor unwinds code that uses all other members
+    bool had_no_effect_ = false;  // said of each call of the last operation
+    std::optional<PatientLane> patient_;
+    ServerId waits_at_;    // a patient client's request is at this server; zero: at none
+    uint64_t breaks_ = 0;  // when it was sent there
+    Fiber fiber_;          // must be last: its destructor unwinds code that uses all other members
 };
 
 class Clients final : public ClientPort {
@@ -173,6 +201,9 @@ class Clients final : public ClientPort {
     // The number of the scenario's client or reader at this position, from 1. A watcher has that of
     // its client, and the extra clients and the probe have that of the first one.
     static uint32_t number_at(const WorkloadSetup& setup, uint32_t position);
+    static bool is_patient(const WorkloadSetup& setup, uint32_t position) {
+        return setup.patient && position < first_extra(setup);
+    }
     // `observer` may be null. Then no history is recorded. The probe gives up an operation after
     // `probe_timeout`, if that is longer than the timeout of the others.
     Clients(World& world, const WorkloadSetup& setup, uint32_t extra, ClientObserver* observer,
@@ -237,15 +268,26 @@ class Clients final : public ClientPort {
  private:
     friend class Client;
     // The order of the positions: the lanes of the first client, of the second client, and so on;
-    // the readers; the watchers of all these; the extra clients; the probe.
+    // the readers; the watchers of all these; the status lines of patient processes; the extra
+    // clients; the probe.
     static uint32_t first_reader(const WorkloadSetup& setup) { return setup.clients * setup.lanes; }
     static uint32_t first_watcher(const WorkloadSetup& setup) {
         return first_reader(setup) + setup.readers;
     }
-    static uint32_t first_extra(const WorkloadSetup& setup) {
+    static uint32_t first_status_line(const WorkloadSetup& setup) {
         const bool watchers = !setup.commands.empty() || !setup.watches.never();
         return first_watcher(setup) * (watchers ? 2 : 1);
     }
+    static uint32_t first_extra(const WorkloadSetup& setup) {
+        return first_status_line(setup) + (setup.patient ? setup.clients + setup.readers : 0);
+    }
+    struct Process {
+        PatientProcess patience;
+        std::vector<Client*> lanes = {};
+        uint64_t questions = 0;
+    };
+    // Null if the client at this position is not patient.
+    Process* process_at(uint32_t position);
     Client& add(std::size_t position, Client::Kind kind, SharedSession& shared);
     // Returns false if the watcher of the client at this position still waits.
     bool watch(std::size_t position, const Call& call);
@@ -280,6 +322,7 @@ class Clients final : public ClientPort {
     bool probe_answered_ = false;
     std::set<std::string> unread_;  // the queries of read_back
     std::deque<SharedSession> sessions_;
+    std::deque<Process> processes_;  // of patient clients and readers
     SharedSession* session_of_extra_ = nullptr;
     std::optional<TextGenerator> extra_text_;
     // By position. Null for a watcher or an extra client that was not needed yet.

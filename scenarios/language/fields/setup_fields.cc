@@ -187,7 +187,8 @@ void list_fields(const Fields& f, const WorkloadSetup&) {
     f("command", &WorkloadSetup::commands);
     WAVETANK_EACH_FIELD(WorkloadSetup, mix, keys, new_keys_every, values, small_values, value_bytes,
                         appends_in_a_row_max, request_timeout, operation_timeout, backoff,
-                        keep_alive, repeats, watches, may_be_unanswered, size_may_be_refused)
+                        keep_alive, repeats, watches, may_be_unanswered, size_may_be_refused,
+                        patient)
 }
 
 // --- Random faults ---

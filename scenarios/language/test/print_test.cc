@@ -27,6 +27,16 @@ void expect_round_trip(const Setup& setup) {
     EXPECT_EQ(print_scenario(again.value()), text);
 }
 
+TEST(Print, AWrittenLimitAllowsLargeBurstsEvenWithItsUsualValue) {
+    const auto allows = [](const std::string& text) {
+        const std::string printed = print_scenario(parse_scenario(text, "written").value());
+        return parse_scenario(printed, "printed").value().options.large_bursts;
+    };
+    EXPECT_TRUE(allows("options { uncommitted_bytes_max: 64 MiB }"));
+    EXPECT_TRUE(allows("options { uncommitted_bytes_max: 100 }"));
+    EXPECT_FALSE(allows("options { pending_reads_max: 100 }"));
+}
+
 TEST(Print, EveryFileOfTheLibraryComesBack) {
     const auto files = find_scenarios({WAVETANK_SOURCE_DIR "/scenarios/library"});
     ASSERT_TRUE(files.ok());
@@ -172,6 +182,7 @@ clients {
     watches: "10%"
     may_be_unanswered: true
     size_may_be_refused: true
+    patient: true
 }
 region { name: "east" servers: [1, 2, 3] clients: [1] }
 region { name: "west" servers: [4, 5, 6, 7] }

@@ -33,6 +33,16 @@ TEST_F(NetworkTest, DelaysByTheLatency) {
     EXPECT_EQ(arrivals.at[0], Instant{} + milliseconds(1003));
 }
 
+TEST_F(NetworkTest, LinksCanShareTheirBandwidth) {
+    LinkQuality quality = fixed({});
+    quality.bytes_per_second = 100;
+    Network net = network(quality);
+    net.share_bandwidth({4, 0}, {3, 0});
+    EXPECT_EQ(send(net, Instant{}, 100, {3, 0}).at[0], Instant{} + seconds(1));
+    EXPECT_EQ(send(net, Instant{}, 100, {4, 0}).at[0], Instant{} + seconds(2));
+    EXPECT_EQ(send(net, Instant{}, 100, {4, 1}).at[0], Instant{} + seconds(1));
+}
+
 TEST_F(NetworkTest, LosesItsShare) {
     LinkQuality quality = fixed(milliseconds(1));
     quality.loss = Ratio::of(1, 5);

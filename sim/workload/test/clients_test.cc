@@ -76,6 +76,20 @@ TEST_F(ClientsTest, TheWorkloadGoesOnUntilItIsStopped) {
     EXPECT_GT(clients_->counts().ok, ok);
 }
 
+TEST_F(ClientsTest, APatientClientNoticesALostRequest) {
+    use({.clients = 1, .operation_timeout = seconds(600), .patient = true});
+    run_until(Instant{} + seconds(2));
+    // Its questions for the status still arrive, so it does not leave the leader.
+    for (uint32_t server = 0; server < world_->servers(); ++server)
+        world_->network().cut({world_->endpoint_of_client(0), server});
+    run_until(Instant{} + seconds(3));
+    const uint64_t ok = clients_->counts().ok;
+    for (uint32_t server = 0; server < world_->servers(); ++server)
+        world_->network().restore({world_->endpoint_of_client(0), server});
+    run_until(Instant{} + seconds(4));
+    EXPECT_GT(clients_->counts().ok, ok);
+}
+
 TEST_F(ClientsTest, OperationsMaxIsPerLane) {
     use({.clients = 4, .operations_max = 5});
     run_until(Instant{} + seconds(10));

@@ -1,0 +1,69 @@
+// Checks when a patient client (core/client/patience.h) repeats a request that has no answer. It
+// must not do so while the server says that it leads, and it must leave a server that is silent.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "core/base/text.h"
+#include "core/env/client_messages.h"
+
+namespace wavetank {
+
+class PatienceRules {
+ public:
+    struct Lane {
+        uint32_t process = 0;
+        uint32_t position = 0;
+    };
+    explicit PatienceRules(Duration request_timeout) : patience_(request_timeout) {}
+
+    // A process gets a reply. It may be for none of its lanes.
+    void on_heard(uint32_t process, ServerId from, const ClientReply& reply, Instant now) {
+        Heard& heard = heard_[{process, from}];
+        heard.leads_at = reply.leader == from ? std::optional(now) : std::nullopt;
+        const bool is_for_lane = asked_.contains(reply.client.value() - 1);
+        if (heard.leads_at || (is_for_lane && reply.status == ReplyStatus::Ok)) heard.sign_at = now;
+    }
+    void on_reply(uint32_t position, const ClientReply& reply) {
+        const auto found = asked_.find(position);
+        if (found != asked_.end() && found->second.request == reply.request) found->second = {};
+    }
+    // The result describes a broken rule, if there is one.
+    std::optional<std::string> on_request(Lane lane, ServerId to, uint64_t request, Instant now) {
+        const Asked before = std::exchange(asked_[lane.position], {request, to, now});
+        if (before.request != request) return std::nullopt;
+        const Heard& heard = heard_[{lane.process, before.server}];
+        if (heard.leads_at && now - *heard.leads_at < patience_) {
+            return fmt::format(
+                "client {} repeats request {}, although server {} said {} ago that it leads",
+                lane.position + 1, request, before.server.value(), rounded(now - *heard.leads_at));
+        }
+        // It may have waited for its turn first, and then for the reply.
+        const Duration silence = now - std::max(before.at, heard.sign_at);
+        if (silence <= patience_ * 2) return std::nullopt;
+        return fmt::format("client {} stays with request {} at server {}, which is silent for {}",
+                           lane.position + 1, request, before.server.value(), rounded(silence));
+    }
+
+ private:
+    struct Asked {
+        uint64_t request = 0;  // zero: it was answered
+        ServerId server = {};
+        Instant at = {};
+    };
+    struct Heard {
+        std::optional<Instant> leads_at;  // of the last reply, if that said so
+        Instant sign_at;
+    };
+    const Duration patience_;
+    std::map<uint64_t, Asked> asked_;  // by position
+    std::map<std::pair<uint32_t, ServerId>, Heard> heard_;
+};
+
+}  // namespace wavetank
