@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 
 #include "core/base/check.h"
 
@@ -84,6 +85,17 @@ std::string remark_of(const Samples& all, const Samples& measured) {
                         too_slow == measured.size()
                             ? ""
                             : fmt::format(" in {} of {} repeats", too_slow, measured.size())));
+    }
+    // A rate is missed only while all places for messages are taken. Little's law gives their time.
+    if (too_slow > 0 && failed == 0 && fewest_sent(measured) > 0) {
+        const ThroughputSample& slow = **std::ranges::find_if(
+            measured, [](const ThroughputSample* sample) { return is_too_slow(*sample); });
+        const double each = slow.cell.concurrency / messages_per_second(slow);
+        add(fmt::format(
+            "the limit of {} in flight was reached, and at {:.1f} ms for each message the rate "
+            "needs --concurrency {:.0f}",
+            slow.cell.concurrency, each * 1000,
+            std::ceil(each * static_cast<double>(slow.cell.rate))));
     }
     if (unsent > 0)
         add(fmt::format("{} messages not sent{}", unsent, all.size() > 1 ? " in all repeats" : ""));

@@ -143,7 +143,8 @@ TEST(Throughput, RemarkSaysWhenTheClusterIsTooSlowForARate) {
     EXPECT_EQ(rows_of(session)[0].remark, "");
     EXPECT_FALSE(rows_of(session)[0].too_slow);
     for (ThroughputSample& sample : session.samples) sample.cell.rate = 1'040;
-    EXPECT_EQ(rows_of(session)[0].remark, "too slow for this rate: latencies grew until the end");
+    EXPECT_THAT(rows_of(session)[0].remark, HasSubstr("too slow for this rate: latencies grew"));
+    EXPECT_THAT(rows_of(session)[0].remark, HasSubstr("the rate needs --concurrency"));
     EXPECT_TRUE(rows_of(session)[0].too_slow);
     session.samples[0].messages = 1'040;
     EXPECT_THAT(rows_of(session)[0].remark, HasSubstr("too slow for this rate in 2 of 3 repeats"));

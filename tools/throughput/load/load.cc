@@ -134,8 +134,13 @@ Result<LoadOutcome> run_load(const LoadTarget& target, const Load& load, const O
                         .warmup_messages = 0};
         Result<LoadOutcome> written = Lanes(target, puts, log, [] {}).run();
         if (!written.ok()) return written;
-        if (written.value().acknowledged - written.value().refused < puts.messages) {
-            return Error{"the keys for the gets could not be written"};
+        const LoadOutcome& done = written.value();
+        if (done.acknowledged - done.refused < puts.messages) {
+            return Error{fmt::format(
+                "only {} of the {} keys for the gets could be written within the limit of {}: {} "
+                "puts were refused, and {} had no answer; use a smaller payload",
+                done.acknowledged - done.refused, puts.messages, to_string(puts.time_limit),
+                done.refused, done.failed)};
         }
     }
     return Lanes(target, load, log, edge).run();
