@@ -60,9 +60,10 @@ class SendWindow {
     }
 
  private:
+    // The bursts of many processes add up, so the burst is smaller while answers are slow.
     bool has_room(Instant now) const {
-        return unanswered_ + requests_ * reply_bytes_ <
-               burst_bytes_ + carried_out_.sum(now, period_);
+        const uint64_t burst = latency_ > period_ * 3 ? burst_bytes_ / 4 : burst_bytes_;
+        return unanswered_ + requests_ * reply_bytes_ < burst + carried_out_.sum(now, period_);
     }
 
     uint64_t burst_bytes_;

@@ -21,6 +21,16 @@ TEST(SendWindow, HoldsWhatWasCarriedOutLatelyAndABurst) {
     EXPECT_TRUE(window.is_open(kNow + seconds(2)));
 }
 
+TEST(SendWindow, TheBurstIsSmallerWhileAnswersAreSlow) {
+    Window window;
+    window.expect_answers_within(seconds(3));
+    window.take(Window::kBurstBytes / 4);
+    window.on_success(0, kNow, seconds(4));
+    EXPECT_FALSE(window.is_open(kNow));
+    window.on_success(0, kNow, seconds(3));
+    EXPECT_TRUE(window.is_open(kNow));
+}
+
 TEST(SendWindow, PrefersTheMostUrgentLaneThatStillHasTime) {
     Window window;
     window.expect_answers_within(seconds(3));
