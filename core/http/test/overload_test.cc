@@ -53,7 +53,17 @@ TEST_F(OverloadTest, WhatWasTurnedAwayGets503AndIsCounted) {
 
 TEST_F(OverloadTest, AWriteThatMayHaveBeenAcceptedStillGets504) {
     HttpCaller caller = open(ReplyStatus::Unknown);
-    EXPECT_EQ(caller.call("PUT", "/v1/kv/k", "v", {{"Idempotency-Key", "a"}}).status, 504U);
+    const auto put = caller.call("PUT", "/v1/kv/k", "v", {{"Idempotency-Key", "a"}});
+    EXPECT_EQ(put.status, 504U);
+    EXPECT_THAT(put.error(), testing::HasSubstr("the result is unknown"));
+    EXPECT_THAT(put.error(), testing::HasSubstr("it may have taken effect, or may still do so"));
+}
+
+TEST_F(OverloadTest, AWriteThatFoundNoLeaderGets503) {
+    HttpCaller caller = open(ReplyStatus::NotLeader);
+    const auto put = caller.call("PUT", "/v1/kv/k", "v", {{"Idempotency-Key", "a"}});
+    EXPECT_EQ(put.status, 503U);
+    EXPECT_THAT(put.error(), testing::HasSubstr("no server accepted this"));
 }
 
 }  // namespace

@@ -196,20 +196,6 @@ TEST_F(MinorityTest, NothingWasDoneIsSaidOnlyIfItIsTrue) {
                 testing::AnyOf(HasSubstr("is there a majority?"), HasSubstr("gets no answer at")));
 }
 
-TEST_F(MinorityTest, AnUnknownOutcomeIsToldAsSuch) {
-    // Long enough for a busy machine to answer the first write, which opens the session.
-    cluster_.setup.lanes.operation_timeout = seconds(3);
-    cluster_.open();
-    HttpCaller caller = cluster_.caller();
-    EXPECT_NE(cluster_.cluster.await_leader(), 0U);
-    ASSERT_EQ(caller.call("PUT", "/v1/kv/k", "v").status, 200U);
-    lose_majority();
-    const auto put = caller.call("PUT", "/v1/kv/k", "w");
-    EXPECT_EQ(put.status, 504U);
-    EXPECT_THAT(put.error(), HasSubstr("the result is unknown"));
-    EXPECT_THAT(put.error(), HasSubstr("it may have taken effect, or may still do so"));
-}
-
 TEST_F(MinorityTest, HealthAndMetricsGoOn) {
     EXPECT_NE(cluster_.cluster.await_leader(), 0U);
     const std::size_t before = cluster_.cluster.lines().size();
