@@ -21,7 +21,8 @@ inline constexpr int64_t kTimeoutsWithSmallBursts = 30;
 class RecentBytes {
  public:
     void add(uint64_t bytes, Instant now, Duration period) {
-        if (now - began_ >= period) {
+        // Before the first period, a clock may be below zero.
+        if (now < began_ || now - began_ >= period) {
             before_ = sum(now, period);
             present_ = 0;
             began_ = now;

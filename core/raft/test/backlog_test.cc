@@ -86,5 +86,13 @@ TEST_F(BacklogTest, AFewSmallCommandsMayWaitForASlowDisk) {
     EXPECT_EQ(core_.propose({"y"}).status, ProposeStatus::Accepted);
 }
 
+TEST(RecentBytes, AreForgottenOnAClockBelowZero) {
+    const Instant start = Instant{} + seconds(-60);
+    RecentBytes recent;
+    recent.add(100, start, seconds(1));
+    EXPECT_EQ(recent.sum(start + seconds(1), seconds(1)), 100U);
+    EXPECT_EQ(recent.sum(start + seconds(3), seconds(1)), 0U);
+}
+
 }  // namespace
 }  // namespace wavetank
