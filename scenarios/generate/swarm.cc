@@ -25,6 +25,22 @@ void draw_hold_ups(Draws& draws, Setup* setup) {
                        .after_first_write = true};
 }
 
+// An interim leader seldom wins by chance. Here its timer fires first, because its clock jumps,
+// which a lease would not allow. Then a fault mostly hits its successor.
+void draw_interim_leader(Draws& draws, Setup* setup) {
+    const auto never = std::ranges::find_if(
+        setup->priorities, [](const auto& server) { return server.priority == 0; });
+    const bool fits = setup->options.interim_leader && never != setup->priorities.end() &&
+                      setup->nemesis && setup->timeline.empty() &&
+                      setup->options.lease_duration == Duration();
+    if (!fits || !draws.happens("interim_leader.first", 60)) return;
+    const ChangeClock jump{.target = {TargetKind::Servers, {never->server}},
+                           .step = setup->options.election_timeout_max * 5};
+    setup->timeline = {{.action = jump, .label = "step 1"}};
+    for (ClockSetup& clock : setup->clocks) clock.quality.error_bound.reset();
+    setup->nemesis->follow_up = Ratio::of(4, 5);
+}
+
 }  // namespace
 
 void shorten(int64_t timeouts, Setup* setup) {
@@ -69,6 +85,7 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
     }
     draw_processor(draws, &setup);
     if (target <= SwarmTarget::Library) draw_hold_ups(draws, &setup);
+    draw_interim_leader(draws, &setup);
     return setup;
 }
 
