@@ -68,7 +68,8 @@ void Outline::on_event(const TraceEvent& event) {
     if (!is_leader && !is_fault && event.kind != TraceKind::Check && event.kind != TraceKind::Step)
         return;
     is_complete_ |= recovers_ && is_fault && event.fault == FaultKind::Request;
-    if (is_complete_ || (recovers_ && !is_leader)) return;
+    // The recovery may begin faults of its own; each has a line that names its server.
+    if (is_complete_ || (recovers_ && !is_leader && event.concerned.empty())) return;
     recovers_ |= event.topic == TraceTopic::Recovery;
     if (is_fault && event.server && (event.number == ordered_in_ || event.number == 0)) return;
     if (is_fault && !event.server) ordered_in_ = event.number;

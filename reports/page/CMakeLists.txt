@@ -5,6 +5,6 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS page.html)
 configure_file(template.cc.in ${CMAKE_CURRENT_BINARY_DIR}/template.cc @ONLY)
 
 wavetank_layer(NAME reports/page
-    SOURCES cards.cc data.cc page.cc ${CMAKE_CURRENT_BINARY_DIR}/template.cc
+    SOURCES data.cc page.cc ${CMAKE_CURRENT_BINARY_DIR}/template.cc
     DEPS core/base reports sim/record sim/explain
     LIBS fmt::fmt nlohmann_json::nlohmann_json OpenSSL::Crypto protobuf::libprotobuf)

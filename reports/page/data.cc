@@ -12,10 +12,10 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/checks.h"
-#include "reports/page/cards.h"
 #include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
+#include "sim/explain/shown_steps.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -113,7 +113,8 @@ json steps_json(const std::vector<ShownStep>& steps) {
     return column(steps, [](const ShownStep& step) {
         return json{{"title", sentence(step.title)},
                     {"text", printable(step.text)},
-                    {"why", printable(step.why)},
+                    {"wrong", printable(step.wrong)},
+                    {"tag", step.is_needed ? "Needed" : ""},
                     {"mark", step.mark},
                     {"marks", step.marks}};
     });
@@ -185,8 +186,8 @@ json messages_json(const std::vector<Recording::Flight>& flights, Table* types) 
 json links_json(const Recording& recording) {
     json rows = json::array();
     for (const auto& [mark, changes] : recording.links) {
-        for (const auto& [link, change] : changes)
-            rows.push_back({mark, link.first.value(), link.second.value(), change.state});
+        for (const auto& [link, state] : changes)
+            rows.push_back({mark, link.first.value(), link.second.value(), state});
     }
     return rows;
 }
@@ -255,7 +256,6 @@ void shorten_to_step(const FailedTimeline& timeline, ShownStep* last) {
     last->title =
         failed == timeline.steps.end() ? "the scenario" : fmt::format("line {}", failed->line);
     last->text = "fails: " + timeline.fact;
-    last->why.clear();
 }
 
 json finding_json(const Recording& recording, const Finding& finding) {
@@ -286,11 +286,7 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
                          const std::vector<Operation>& history) {
     const RunRecord& record = entry.record;
     const Finding* finding = main_finding(record);
-    std::vector<ShownStep> shown = cards_of(recording, steps, finding);
-    if (finding != nullptr && !shown.empty() && shown.back().why.empty()) {
-        const std::string_view rule = rule_of(finding->oracle);
-        if (!rule.empty()) shown.back().why = fmt::format("against the rule: {}", rule);
-    }
+    std::vector<ShownStep> shown = shown_steps(recording, steps, finding);
     // A message has its own subject, so it does not continue a title such as "Server 3".
     if (finding != nullptr && !shown.empty() && finding->message.starts_with(shown.back().text)) {
         shown.back().title = "finding";
@@ -311,6 +307,8 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
         {"run", reproduction_command(session, entry)},
         {"finding", finding == nullptr ? json() : finding_json(recording, *finding)},
         {"timeline", timeline == nullptr ? json() : timeline_json(*timeline)},
+        {"timed", finding == nullptr || kind_of(finding->oracle) == RuleKind::Liveness ||
+                      kind_of(finding->oracle) == RuleKind::Expectation},
         {"steps", steps_json(shown)},
         {"checks", column(checks_in_words(record.checks), sentence)},
         {"marks", marks_json(recording.marks)},

@@ -69,11 +69,7 @@ std::vector<Fact> RecordedEngine::story(const Setup& setup, uint64_t seed,
     Moments moments;
     run(setup, seed, {.trace = &moments, .observer = &moments},
         {.event = finding.event, .describe = {}});
-    std::vector<Fact> facts;
-    for (const StoryStep& step : steps_of(moments.all(), &finding, runs_application(setup))) {
-        facts.push_back(step.fact);
-    }
-    return facts;
+    return rows_of(steps_of(moments.all(), &finding, runs_application(setup)));
 }
 
 std::optional<std::string> RecordedEngine::write_page(Runner& runner, const std::string& path,

@@ -133,19 +133,19 @@ ExplainedDeath explained_death(Runner& runner, const OneRun& run, RunRecord reco
     std::vector<ToldLine> lines = last_lines(runner, run, record.findings[place], took);
     std::vector<Fact> facts;
     for (const ToldLine& told : lines) facts.push_back(fact_of(told, last_whole + 1));
+    for (const Fact& fact : is_main ? facts : std::vector<Fact>()) {
+        record.findings[place].facts.push_back(fact);
+        record.findings[place].subject.add(fact.subject);
+    }
     // The story of a finding in the deadly event would end its process, too. So it stops before.
     const auto tell = [&](RunRecord* changed) {
         Finding finding = *main_finding(*changed);
         if (finding.event > last_whole) finding.subject.input = Subject::kLaterInput;
         finding.event = std::min(finding.event, last_whole);
-        for (const Fact& fact : is_main ? facts : std::vector<Fact>()) {
-            finding.subject.add(fact.subject);
-        }
         changed->story = run.engine.story(run.setup, run.seed, finding);
     };
     if (last_whole > 0) record = amended(runner, std::move(record), tell);
-    std::vector<Fact>& shown = is_main ? record.findings[place].facts : record.story;
-    shown.insert(shown.end(), facts.begin(), facts.end());
+    if (!is_main) record.story.insert(record.story.end(), facts.begin(), facts.end());
     return {std::move(record), std::move(lines)};
 }
 
@@ -189,14 +189,16 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
     unjudged.oracles = false;
     run.engine.run(unjudged, run.seed, {.trace = &recorder, .observer = &recorder},
                    {.event = end, .describe = {}});
+    std::vector<StoryStep> steps;
+    if (!shows_steps) steps = steps_of(recorder.all(), finding, runs_application(run.setup));
+    for (const StoryStep& step : steps)
+        recorder.mark_step(step.fact.event, step.places[0].server, step.fact.what);
     if (finding != nullptr) {
         const StoryStep last = step_of(*finding);
         recorder.mark_finding(finding->event, last.places[0].server, last.fact.what);
     }
     const Recording recording = recorder.take();
-    const std::vector<StoryStep> steps =
-        shows_steps ? recorder.passing_story(recording)
-                    : steps_of(recorder.all(), finding, runs_application(run.setup));
+    if (shows_steps) steps = recorder.passing_story(recording);
     std::vector<Operation> history;
     if (format.shows_clients) {
         history = run.engine
@@ -249,8 +251,10 @@ RunRecord with_proved_faults(Runner& runner, const OneRun& run, RunRecord record
         if (told.event > last) told.subject.input = Subject::kLaterInput;
         told.event = std::min(told.event, last);
         std::vector<Fact> story = run.engine.story(run.setup, run.seed, told);
-        // The lines of a deadly event come from another run.
-        std::erase_if(changed->story, [&](const Fact& fact) { return fact.event <= last; });
+        // The lines of a deadly event come from another run, unless the finding has them.
+        std::erase_if(changed->story, [&](const Fact& fact) {
+            return fact.event <= last || ends_process(told.oracle);
+        });
         changed->story.insert(changed->story.begin(), story.begin(), story.end());
     });
     record.findings[place].proved = proved;

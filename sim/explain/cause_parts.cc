@@ -1,5 +1,4 @@
-// The end of a story: the input that decided, the state in which it found the server, and what the
-// server did with it.
+// The end of a story: the input that decided, and what the server did with it.
 #include <fmt/ranges.h>
 
 #include <algorithm>
@@ -10,7 +9,7 @@
 namespace wavetank {
 namespace {
 
-constexpr std::size_t kResultsLengthMax = 170;
+constexpr std::size_t kResultsLengthMax = 60;
 
 std::string words_of_arrival(const Teller& teller, const Said& said, uint64_t event) {
     const std::deque<Said>& all = teller.course().messages.all();
@@ -28,7 +27,7 @@ void tell_arrival(Teller& teller, const Said& said, uint64_t event) {
     if (said.kind == Said::Kind::Request) {
         Fact fact{words_of(said.from), phrase("asks {}: {}", words_of(said.to), said.words), event};
         if (said.times > 1) fact.what += phrase(" (again; first in event {})", said.first);
-        teller.choose(Teller::Cause, std::move(fact), {event, said.to.server}).said = said;
+        teller.choose(Teller::Cause, std::move(fact), {event, said.to.server});
         return;
     }
     Fact fact{words_of(said.to), words_of_arrival(teller, said, event), event};
@@ -48,25 +47,34 @@ const Said* last_arrival(const Teller& teller, ServerId from, ServerId to, uint6
 }
 
 void tell_input(Teller& teller, const Handled& handled) {
-    const TraceEvent& input = handled.input;
+    // A library may react to a message only when its write has ended.
+    const Said* awaited =
+        last_arrival(teller, handled.awaited.peer, handled.input.server, teller.end());
+    const bool waits = handled.awaited.peer && awaited != nullptr && awaited->is_of_library();
+    const TraceEvent& input = waits ? handled.awaited : handled.input;
     if (handled.said != nullptr) return tell_arrival(teller, *handled.said, handled.began);
-    Fact fact{phrase("server {}", input.server), input.words, handled.began};
+    const uint64_t event = waits ? input.number : handled.began;
+    Fact fact{phrase("server {}", input.server), input.words, event};
     const Said* said = last_arrival(teller, input.peer, input.server, input.number);
     if (input.peer && said != nullptr && said->last_came == input.number) {
-        fact.what += phrase(" ({})", said->words);
+        fact.what += words_of_age(teller.course(), *said);
         fact.subject.servers = {input.server, input.peer};
     }
-    if (input.number < handled.began) fact.what += phrase(", which came in event {}", input.number);
-    teller.choose(Teller::Cause, std::move(fact), {handled.began, input.server});
+    teller.choose(Teller::Cause, std::move(fact), {event, input.server});
 }
 
+// Changes of the state come before a library's messages, which are long.
 std::string words_of_results(const std::vector<const Handled*>& all) {
-    std::string words;
+    std::vector<std::string> results;
     for (const Handled* handled : all) {
-        for (const std::string& result : handled->results) {
-            if (words.size() > kResultsLengthMax) return words + "; ...";
-            words += (words.empty() ? "" : "; ") + result;
-        }
+        results.insert(results.end(), handled->results.begin(), handled->results.end());
+        for (const auto& [to, text] : handled->sends)
+            results.push_back(phrase("sends to {}{}{}", to, text.empty() ? "" : ": ", text));
+    }
+    std::string words;
+    for (const std::string& result : results) {
+        if (words.size() > kResultsLengthMax) return words + "; ...";
+        words += (words.empty() ? "" : "; ") + result;
     }
     return words.empty() ? "changes nothing and sends nothing" : words;
 }
@@ -93,9 +101,6 @@ void tell_cause(Teller& teller) {
     const Handled& last = *deciding.back();
     const ServerId server = first.input.server;
     const std::string who = phrase("server {}", server);
-    if (!first.state.empty()) {
-        teller.choose(Teller::Cause, {who, first.state, first.began}, {first.began, server});
-    }
     for (const Handled* handled : deciding) {
         if (!handled->ends_turn) tell_input(teller, *handled);
         // A reply that had to wait for the disk answers an earlier message.
@@ -104,14 +109,10 @@ void tell_cause(Teller& teller) {
         const Said* asked = last_arrival(teller, handled->answered.back(), server, teller.end());
         if (asked != nullptr) tell_arrival(teller, *asked, asked->last_came);
     }
-    const char* then = last.ended > last.began ? "waits for its disk, and " : "then ";
+    const std::string role = first.role.empty() ? "then " : phrase("as {}, ", first.role);
     teller.choose(Teller::Cause,
-                  {who, then + words_of_threads(last) + words_of_results(deciding), last.ended},
+                  {who, role + words_of_threads(last) + words_of_results(deciding), last.ended},
                   {last.ended, server});
-}
-
-void tell_state(Teller& teller) {
-    if (!teller.subject().servers.empty()) tell_state_of(teller, teller.subject().servers.front());
 }
 
 // Of each server, the last one of a thread that has run for its last input, and the last one at

@@ -10,15 +10,6 @@
 namespace wavetank {
 namespace {
 
-std::string words_of(const ShownState& state) {
-    std::string words = phrase("is {} in term {}", name_of(state.role), state.term);
-    if (state.vote && state.role == Role::Follower) words += phrase(", voted for {}", state.vote);
-    if (state.only_applied) return words + phrase("; has applied up to {}", state.commit);
-    words += phrase("; last index {}", state.last);
-    if (state.last_term) words += phrase(" (t{})", state.last_term);
-    return words + phrase(", commit {}, members {}", state.commit, state.members.to_string());
-}
-
 using PartChanges = std::vector<std::pair<StateChange::Part, std::string>>;
 PartChanges changes_between(const ShownState& before, const ShownState& now) {
     using enum StateChange::Part;
@@ -38,7 +29,11 @@ PartChanges changes_between(const ShownState& before, const ShownState& now) {
         return changes;
     }
     if (now.last != before.last || now.last_term != before.last_term) {
-        changes.emplace_back(StateChange::Log, phrase("ends its log at entry {}", now.last));
+        changes.emplace_back(StateChange::Log, phrase("{} its log to entry {}",
+                                                      now.last > before.last   ? "extends"
+                                                      : now.last < before.last ? "cuts"
+                                                                               : "rewrites",
+                                                      now.last));
     }
     if (now.commit != before.commit)
         changes.emplace_back(Commit, phrase("commits up to {}", now.commit));
@@ -55,22 +50,34 @@ bool is_reply(const Message& message) {
 
 }  // namespace
 
+std::string words_of_role(const ShownState& state) {
+    return phrase("{} in term {}", name_of(state.role), state.term);
+}
+
+std::string words_of_log_end(const ShownState& state) {
+    if (state.last_term) return phrase("({}, t{})", state.last, state.last_term);
+    return phrase("entry {}", state.last);
+}
+
 void Inputs::on_input(uint64_t event, const TraceEvent& input) {
     std::vector<Handled>& handled = last_[input.server];
+    if (!handled.empty() && handled.back().input.peer && handled.back().results.empty() &&
+        handled.back().sends.empty()) {
+        without_result_[input.server] = handled.back().input;
+    }
     if (!handled.empty() && handled.back().ended < event) handled.clear();
+    const auto state = states_.find(input.server);
     handled.push_back({.ordinal = ++count_,
                        .input = input,
                        .began = event,
                        .ended = event,
-                       .state = state_of(input.server)});
+                       .role = state == states_.end() ? "" : words_of_role(state->second)});
+    if (input.kind == TraceKind::Durable) handled.back().awaited = without_result_[input.server];
 }
 
-std::string Inputs::state_of(ServerId server) const {
-    const auto state = states_.find(server);
-    if (state == states_.end()) return "";
-    const auto restart = restarts_.find(server);
-    return words_of(state->second) +
-           (restart == restarts_.end() ? "" : phrase("; restarted in event {}", restart->second));
+void Inputs::on_crash(ServerId server) {
+    without_result_.erase(server);
+    if (auto state = states_.extract(server)) before_crash_[server] = std::move(state.mapped());
 }
 
 // Null before the first input of the server.
@@ -99,17 +106,23 @@ void Inputs::on_thread(uint64_t event, ServerId server, const std::string& threa
 void Inputs::note_changes(uint64_t event, ServerId server, const ShownState& now) {
     const auto before = states_.find(server);
     const Handled* handled = present(event, server);
+    if (auto old = before_crash_.extract(server))
+        transitions_.push_back({event, server, std::move(old.mapped()), now, starts_[server], {}});
     if (before == states_.end() || handled == nullptr || event == ignored_) return;
+    const ShownState& was = before->second;
+    if (was.role != now.role || was.term != now.term || was.vote != now.vote ||
+        was.members != now.members || now.last < was.last) {
+        const TraceEvent& input = handled->awaited.peer ? handled->awaited : handled->input;
+        transitions_.push_back({event, server, was, now, 0, input});
+    }
     std::map<StateChange::Part, std::string> parts;
     for (const auto& [part, words] : changes_between(before->second, now)) {
         parts[part] += (parts[part].empty() ? "" : ", ") + words;
     }
-    const std::string& input = handled->input.words;
     for (const auto& [part, words] : parts) {
         auto& [older, newest] = changes_[{server, part}];
         if (newest.event != event) older = newest;
-        newest = {event, phrase("{} ({})", words, input),
-                  handled->input.kind == TraceKind::Deliver ? words : ""};
+        newest = {event, words};
     }
 }
 
@@ -120,7 +133,9 @@ void Inputs::on_step(uint64_t event, const Observation& now) {
                            now.log->last_index(),
                            now.log->last_term(),
                            now.commit_index,
-                           *now.configuration};
+                           *now.configuration,
+                           false,
+                           now.last_applied};
     note_changes(event, now.server, state);
     states_[now.server] = state;
     Handled* handled = present(event, now.server);
@@ -149,13 +164,14 @@ void Inputs::on_library_step(uint64_t event, const LibraryStep& now) {
                            shows_last ? now.entry(now.last_index).term : Term(),
                            now.commit_index,
                            Configuration::of_voters(now.voters),
-                           now.only_applied};
+                           now.only_applied,
+                           now.last_applied};
     present(event, now.server);
     // A store that shows no term shows nothing at all.
     if (!now.current_term && !states_.contains(now.server)) return;
     const auto before = states_.find(now.server);
     if (before == states_.end()) {
-        add_result(event, now.server, words_of(state));
+        add_result(event, now.server, "is " + words_of_role(state));
     } else {
         for (auto& [part, change] : changes_between(before->second, state)) {
             add_result(event, now.server, std::move(change));
@@ -168,21 +184,16 @@ void Inputs::on_library_step(uint64_t event, const LibraryStep& now) {
 void Inputs::on_library_send(uint64_t event, const Messages::Bytes& message) {
     Handled* handled = present(event, message.from);
     if (handled == nullptr) return;
-    std::vector<std::string>& results = handled->results;
-    if (!message.text.empty()) {
-        // An answer may repeat the request that is just being handled.
-        const MessageText text(message.text);
-        const bool answers = text.answer && handled->input.words.ends_with(text.call);
-        results.push_back(answers ? "answers " + text.answer.value()
-                                  : phrase("sends to {}: {}", message.to, message.text));
-        return;
-    }
-    if (handled->sends_at == results.size() && !results.empty()) {
-        results.back() += phrase(", {}", message.to);
+    // An answer may repeat the request that is just being handled.
+    const MessageText text(message.text);
+    if (text.answer && handled->input.words.ends_with(text.call))
+        return handled->results.push_back("answers " + text.answer.value());
+    auto& sends = handled->sends;
+    if (sends.empty() || sends.back().second != message.text) {
+        sends.emplace_back(phrase("{}", message.to), message.text);
     } else {
-        results.push_back(phrase("sends to {}", message.to));
+        sends.back().first += phrase(", {}", message.to);
     }
-    handled->sends_at = results.size();
 }
 
 }  // namespace wavetank

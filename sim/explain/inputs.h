@@ -24,6 +24,20 @@ struct ShownState {
     LogIndex commit;
     Configuration members;
     bool only_applied = false;  // `last` and `commit` are the applied index
+    LogIndex applied = {};
+};
+std::string words_of_role(const ShownState& state);     // "leader in term 3"
+std::string words_of_log_end(const ShownState& state);  // "(12, t3)"
+
+// A server's role, term, vote or members have changed, its log has become shorter, or it shows its
+// first state after a restart.
+struct Transition {
+    uint64_t event = 0;
+    ServerId server;
+    ShownState before;
+    ShownState after;
+    uint64_t restart = 0;  // the event of a restart between these states
+    TraceEvent input;      // that it was handling, or whose write has just ended
 };
 
 struct Handled {
@@ -32,20 +46,20 @@ struct Handled {
     uint64_t began = 0;          // the event in which the server began to handle it
     uint64_t ended = 0;          // later, if it waited for its disk
     const Said* said = nullptr;  // the message or request, if our own core has got one
-    std::string state;           // before; empty: unknown
+    std::string role;            // before; empty: unknown
     bool ends_turn = false;
     std::vector<std::string> results = {};
-    std::size_t sends_at = 0;               // the number of results up to a library's last message
+    std::vector<std::pair<std::string, std::string>> sends = {};  // of a library: to whom, what
     std::vector<std::string> threads = {};  // of a library, in the order in which they first ran
-    std::vector<ServerId> answered = {};    // servers to which it has sent a reply
+    TraceEvent awaited = {};  // of the end of a write: the last message without a result so far
+    std::vector<ServerId> answered = {};  // servers to which it has sent a reply
 };
 
 // The last change of one part of a server's state.
 struct StateChange {
     enum Part : uint8_t { Election, Log, Commit, Members };
     uint64_t event = 0;
-    std::string words;                 // with the input behind it
-    std::string without_message = {};  // see StoryStep
+    std::string words;
 };
 
 class Inputs {
@@ -66,10 +80,11 @@ class Inputs {
     void on_step(uint64_t event, const Observation& now);
     void on_library_step(uint64_t event, const LibraryStep& now);
     void on_library_send(uint64_t event, const Messages::Bytes& message);
-    void on_crash(ServerId server) { states_.erase(server); }
-    void on_restart(uint64_t event, ServerId server) { restarts_[server] = event; }
-    // After its last step, in words; empty if it has not shown it since it started.
-    std::string state_of(ServerId server) const;
+    void on_crash(ServerId server);
+    void on_start(uint64_t event, ServerId server) { starts_[server] = event; }
+    // After their last steps. A server is missing if it has shown none since its crash.
+    const std::map<ServerId, ShownState>& states() const { return states_; }
+    const std::vector<Transition>& transitions() const { return transitions_; }
 
  private:
     void note_changes(uint64_t event, ServerId server, const ShownState& now);
@@ -77,7 +92,10 @@ class Inputs {
 
     std::map<ServerId, std::vector<Handled>> last_;
     std::map<ServerId, ShownState> states_;
-    std::map<ServerId, uint64_t> restarts_;  // the event of the last one
+    std::map<ServerId, ShownState> before_crash_;
+    std::map<ServerId, uint64_t> starts_;            // the event of the last one
+    std::map<ServerId, TraceEvent> without_result_;  // the last such message
+    std::vector<Transition> transitions_;
     Changes changes_;
     uint64_t ignored_ = 0;
     uint64_t count_ = 0;

@@ -44,6 +44,26 @@ std::string content_of(const Teller& teller, LogIndex index, Term term) {
     return known ? phrase(" ({})", entry->second.words) : "";
 }
 
+// The members under which a leader has won, unless they are the first ones. Those may be outdated
+// if it has not applied all that is committed.
+std::string words_of_win(const Teller& teller, const Moment& leads) {
+    for (const Transition& t : teller.course().inputs.transitions()) {
+        const ShownState& was = t.before;
+        if (t.event != leads.event || t.server != leads.server || t.restart) continue;
+        const auto is_news = [&](const Moment& m) {
+            const std::vector<LogIndex>& indexes = teller.subject().indexes;
+            return !indexes.empty() && m.event < t.event && was.commit < indexes[0] &&
+                   indexes[0] <= m.to;
+        };
+        if (teller.subject().terms.empty() && !teller.find(Kind::Commits, is_news).empty())
+            return phrase("; its commit index is still {}", was.commit);
+        if (was.members == t.after.members || was.applied >= was.commit) break;
+        return phrase(", with the members {}; has applied only {} of {} committed entries",
+                      was.members.to_string(), was.applied, was.commit);
+    }
+    return leads.words.empty() ? "" : ", with the members " + leads.words;
+}
+
 // Who appended the entry, and who received it before it was committed or replaced. Those who got it
 // only after another election are a step of their own.
 void tell_append(Teller& teller, LogIndex index, Term term, const Found& appended) {
@@ -161,9 +181,9 @@ void tell_leader_of(Teller& teller, Term term) {
         }
         const std::string elected =
             voters.empty() ? "" : fmt::format(", elected by {}", fmt::join(voters, ", "));
-        const std::string members = m->words.empty() ? "" : ", with the members " + m->words;
         StoryStep& step =
-            teller.choose(Teller::Detail, {m}, phrase("leads term {}{}{}", term, elected, members));
+            teller.choose(Teller::Detail, {m},
+                          phrase("leads term {}{}{}", term, elected, words_of_win(teller, *m)));
         for (const Moment* vote : teller.find(Kind::Votes, of_term)) {
             const bool helped = vote->other == m->server && vote->event < m->event &&
                                 voters.contains(vote->server.value());
@@ -186,19 +206,6 @@ void tell_last_leaders(Teller& teller) {
     for (std::size_t i = led.size() - std::min(led.size(), std::size_t{2}); i < led.size(); ++i) {
         tell_leader_of(teller, led[i]->term);
     }
-}
-
-void tell_deciding_votes(Teller& teller) {
-    const Subject& subject = teller.subject();
-    if (subject.servers.empty() || subject.terms.empty()) return;
-    const Term term = std::ranges::max(subject.terms);
-    const Found votes = teller.find(Kind::Votes, [&](const Moment& m) {
-        return m.term == term && m.other == subject.servers.front();
-    });
-    if (votes.empty()) return;
-    teller.choose(Teller::Cause, votes,
-                  phrase("{} for server {} in term {}", votes.size() > 1 ? "vote" : "votes",
-                         subject.servers.front(), term));
 }
 
 void tell_votes(Teller& teller) {

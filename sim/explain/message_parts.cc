@@ -39,12 +39,13 @@ const Said* last_answer(const Teller& teller, ClientId client) {
 // The message of a library upon which a server has given this answer.
 void tell_what_released(Teller& teller, const Said& answer) {
     for (const Said& said : teller.course().messages.all()) {
-        if (said.text.empty() || said.to != answer.from || said.last_came != answer.first) continue;
-        teller.choose(
-            Teller::Main,
-            {words_of(said.to),
-             phrase("answers upon this from {}: {}", words_of(said.from), said.text), answer.first},
-            {answer.first, said.to.server});
+        if (!said.is_described || said.to != answer.from || said.last_came != answer.first)
+            continue;
+        teller.choose(Teller::Main,
+                      {words_of(said.to),
+                       phrase("answers upon this from {}: {}", words_of(said.from), said.words),
+                       answer.first},
+                      {answer.first, said.to.server});
     }
 }
 
@@ -71,10 +72,8 @@ void tell_requests(Teller& teller, const CommandName& name) {
     if (first == nullptr) return;
     std::string what = phrase("asks {}: {}", words_of(first->to), first->words);
     if (times > 1) what += phrase("; asks {} times, until event {}", times, last);
-    teller
-        .choose(Teller::Main, {words_of(first->from), std::move(what), first->first},
-                {first->first, first->to.server})
-        .said = *first;
+    teller.choose(Teller::Main, {words_of(first->from), std::move(what), first->first},
+                  {first->first, first->to.server});
 }
 
 }  // namespace
@@ -125,21 +124,14 @@ bool tell_old_messages(Teller& teller) {
     std::erase_if(came,
                   [&](const Said* said) { return !said->term || said->term >= said->came_in; });
     if (came.empty()) return false;
-    // Those of the same sender and term are one step.
     const Said& last = *came.back();
-    const auto others = std::count_if(came.begin(), came.end(), [&](const Said* said) {
-        return said != &last && said->from == last.from && said->term == last.term;
-    });
     tell_leader_of(teller, last.term);
     const auto is_it = [&](const Handled* each) { return each->input.number == last.last_came; };
     if (std::ranges::any_of(teller.deciding(), is_it)) return true;
-    std::string what = phrase("receives from {}: {}", words_of(last.from), last.words);
-    if (!last.text.empty()) what += ": " + last.text;
-    if (others > 0) what += phrase(", after {} more of that term", static_cast<uint64_t>(others));
-    teller
-        .choose(Teller::Main, {words_of(last.to), std::move(what), last.last_came},
-                {last.last_came, last.to.server})
-        .said = last;
+    std::string what = phrase("receives from {}: {}", words_of(last.from), last.words) +
+                       words_of_age(teller.course(), last);
+    teller.choose(Teller::Detail, {words_of(last.to), std::move(what), last.last_came},
+                  {last.last_came, last.to.server});
     return true;
 }
 
@@ -216,22 +208,116 @@ void tell_repeated_command(Teller& teller) {
     if (newest) teller.choose(Teller::Cause, *newest, {newest->event, {}});
 }
 
-void tell_waiting(Teller& teller) {
-    for (const ClientId client : teller.subject().clients) {
-        const auto asks = [&](const Said& said) {
-            return said.kind == SaidKind::Request && said.from.client == client;
+std::string kind_of(const Said& said) {
+    std::string kind = said.words.substr(0, said.words.find('{'));
+    std::erase_if(kind, [](char c) { return c >= '0' && c <= '9'; });
+    return kind;
+}
+
+std::set<std::string> rare_kinds(const Course& course) {
+    std::map<std::string, std::size_t> counts;
+    std::size_t all = 0;
+    for (const Said& said : course.messages.all()) {
+        if (!said.is_described) continue;
+        ++counts[kind_of(said)];
+        ++all;
+    }
+    std::set<std::string> rare;
+    for (const auto& [kind, count] : counts) {
+        if (count * 10 < all || kind.find("Snap") != std::string::npos) rare.insert(kind);
+    }
+    return rare;
+}
+
+void tell_rare_messages(Teller& teller) {
+    if (teller.subject().servers.empty()) return;
+    const ServerId server = teller.subject().servers.front();
+    const Teller::Found crashes =
+        teller.find(Moment::Kind::Down, [&](const Moment& m) { return m.server == server; });
+    const std::set<std::string> rare = rare_kinds(teller.course());
+    std::map<std::string, const Said*> last;
+    for (const Said& said : teller.course().messages.all()) {
+        const bool has_come = said.first_came > (crashes.empty() ? 0 : crashes.back()->event);
+        // Elections have their own steps.
+        if (said.to.server != server || !has_come ||
+            kind_of(said).find("Vote") != std::string::npos)
+            continue;
+        if (rare.contains(kind_of(said))) last[kind_of(said)] = &said;
+    }
+    for (const auto& [kind, said] : last) {
+        const auto is_later = [&](const auto& other) {
+            return other.second->first_came > said->first_came;
         };
-        for (const Said* said : latest(teller, asks)) {
-            teller.choose_sent(Teller::Main, *said);
-            const auto logged = teller.course().last_logged.find(said->to.server);
-            if (logged == teller.course().last_logged.end() || logged->second.event < said->first) {
-                continue;
-            }
-            teller.choose(Teller::Main, logged->second, {logged->second.event, logged->first});
-        }
-        if (const Said* answer = last_answer(teller, client)) {
-            teller.choose_sent(Teller::Main, *answer);
-        }
+        teller.choose_sent(std::ranges::any_of(last, is_later) ? Teller::Detail : Teller::Main,
+                           *said);
+    }
+}
+
+void tell_claim_of_entry(Teller& teller) {
+    const std::vector<LogIndex>& indexes = teller.subject().indexes;
+    if (indexes.empty()) return;
+    const LogIndex index = std::ranges::max(indexes);
+    const auto has_index = [&](const Moment& m) { return m.from <= index && index <= m.to; };
+    const Teller::Found appends = teller.find(Moment::Kind::Appends, has_index);
+    if (appends.empty()) return;
+    const Moment& made = **std::ranges::max_element(appends, {}, &Moment::term);
+    std::set<std::string> of_leader;  // these kinds are no answers
+    for (const Said& said : teller.course().messages.all()) {
+        if (said.from.server == made.server && said.first >= made.event)
+            of_leader.insert(kind_of(said));
+        if (of_leader.contains(kind_of(said))) continue;
+        if (said.to.server != made.server || said.first < made.event || said.term != made.term)
+            continue;
+        const std::size_t at = said.words.find(phrase(":{}", index));
+        const auto is_its = [&](const Moment* m) {
+            return m->server == said.from.server && m->term == made.term;
+        };
+        if (at == std::string::npos || std::ranges::any_of(appends, is_its)) continue;
+        const std::string rest = said.words.substr(at + phrase(":{}", index).size(), 1);
+        if (rest != " " && rest != "}") continue;
+        teller.choose(Teller::Cause,
+                      {words_of(said.from),
+                       phrase("lacks entry {} of term {}, and sends {}: {}", index, made.term,
+                              words_of(said.to), said.words),
+                       said.first},
+                      {said.first, said.from.server});
+        return;
+    }
+}
+
+void tell_irregularities(Teller& teller) {
+    constexpr std::size_t kRecentMessages = 8;
+    const Course& course = teller.course();
+    const std::vector<ServerId>& named = teller.subject().servers;
+    for (const ServerId server : named) {
+        const auto back = std::find_if(
+            course.steps_back.rbegin(), course.steps_back.rend(), [&](const Fact& each) {
+                return each.subject.servers.front() == server && each.event <= teller.end();
+            });
+        if (back != course.steps_back.rend())
+            teller.choose(Teller::Main, *back, {back->event, server});
+    }
+    if (named.empty()) return;
+    std::map<uint64_t, const Said*, std::greater<>> arrivals;
+    for (const Said& said : course.messages.all()) {
+        const bool here = said.is_of_library() && said.to.server == named.front() && said.came > 0;
+        if (here && said.last_came < teller.end()) arrivals[said.last_came] = &said;
+    }
+    std::size_t looked = 0;
+    for (const auto& [event, said] : arrivals) {
+        if (++looked > kRecentMessages) break;
+        if (said->age <= course.election_timeout) continue;
+        if (teller.has({event, said->to.server})) break;
+        const std::string what = phrase("receives from {}: {}{}", words_of(said->from), said->words,
+                                        words_of_age(course, *said));
+        teller.choose(Teller::Main, {words_of(said->to), what, event}, {event, said->to.server});
+        break;
+    }
+    const Teller::Found led = teller.find(
+        Moment::Kind::Leads, [&](const Moment& m) { return m.server == named.front(); });
+    if (arrivals.empty() || led.size() < 2) return;
+    if (std::ranges::count(teller.subject().terms, led.back()->term) > 0) {
+        tell_leader_of(teller, led.rbegin()[1]->term);
     }
 }
 

@@ -1,8 +1,6 @@
 // The digest of a message tells whether it was sent before.
 #include "sim/explain/messages.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -118,12 +116,6 @@ MessageText::MessageText(const std::string& text) {
     if (call != text) answer = text.substr(call.size() + kArrow.size());
 }
 
-std::string in_short(Duration span) {
-    const int64_t millis = span.nanos / 1'000'000;
-    return millis < 1000 ? fmt::format("{} ms", millis)
-                         : fmt::format("{}.{} s", millis / 1000, millis / 100 % 10);
-}
-
 Said& Messages::sent(uint64_t event, const Key& key, const std::function<Said()>& describe) {
     const auto [place, is_new] = places_.try_emplace(key, forgotten_ + all_.size());
     if (is_new) {
@@ -158,10 +150,7 @@ Said* Messages::arrived(uint64_t event, const Key& key) {
 void Messages::on_send(uint64_t event, ServerId from, const Send& send) {
     sent(event, {{from, {}}, {send.to, {}}, wavetank::digest_of(send.message)}, [&] {
         auto [kind, words] = std::visit(Describe(), send.message);
-        return Said{.kind = kind,
-                    .words = std::move(words),
-                    .asks_for_vote = std::holds_alternative<PreVote>(send.message) ||
-                                     std::holds_alternative<RequestVote>(send.message)};
+        return Said{.kind = kind, .words = std::move(words)};
     });
 }
 
@@ -198,8 +187,10 @@ void Messages::on_reply(uint64_t event, ServerId from, const ClientReply& reply)
 
 void Messages::on_send(uint64_t event, Instant now, const Bytes& message) {
     sent(event, {{message.from, {}}, {message.to, {}}, message.name}, [&] {
-        return Said{
-            .kind = SaidKind::Other, .words = "a message", .sent_at = now, .text = message.text};
+        return Said{.kind = SaidKind::Other,
+                    .words = message.text.empty() ? "a message" : message.text,
+                    .sent_at = now,
+                    .is_described = !message.text.empty()};
     });
 }
 
@@ -215,8 +206,6 @@ const Said* Messages::on_arrival(uint64_t event, Instant now, const Bytes& messa
     if (said == nullptr) return nullptr;
     said->came_in = terms_[message.to];
     said->age = now - *said->sent_at;
-    said->words = phrase("a message of {} ago", in_short(now - *said->sent_at));
-    if (said->term) said->words += phrase(", sent in term {}", said->term);
     return said;
 }
 

@@ -58,10 +58,9 @@ struct Said {
     // was then. Zero: the library does not show it.
     std::optional<Instant> sent_at = {};
     Term term;
-    Term came_in = {};      // the term of its receiver, when it came last
-    std::string text = {};  // as its library describes it; may be empty
-    Duration age = {};      // when it came last
-    bool asks_for_vote = false;
+    Term came_in = {};          // the term of its receiver, when it came last
+    bool is_described = false;  // by its library, in `words`
+    Duration age = {};          // when it came last
     bool is_of_library() const { return sent_at.has_value(); }
 };
 
@@ -74,8 +73,6 @@ struct MessageText {
     std::string call;
     std::optional<std::string> answer;
 };
-
-std::string in_short(Duration span);  // "12 ms", "3.1 s"
 
 class Messages {
  public:

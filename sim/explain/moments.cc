@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
 #include "core/quorum/configuration.h"
 #include "core/server/session_command.h"
 #include "sim/observe/findings.h"
@@ -38,6 +39,19 @@ std::string shortened(const std::string& line) {
 
 }  // namespace
 
+Instant Course::at(uint64_t event) const {
+    return times.empty() ? Instant() : times[std::min<uint64_t>(event, times.size() - 1)];
+}
+
+std::string Course::time_between(uint64_t from, uint64_t to) const {
+    return rounded(at(to) - at(from));
+}
+
+std::string Course::words_of_links_in(uint64_t event) const {
+    const auto changes = link_changes.find(event);
+    return changes == link_changes.end() ? "" : words_of_links(changes->second);
+}
+
 // A random fault is logged up to a nanosecond late (sim/fault/fault_log.h).
 void Moments::on_event(uint64_t number, Instant at) {
     std::erase_if(untold_, [&](const ProvedFaults::Fault& fault) {
@@ -50,6 +64,45 @@ void Moments::on_event(uint64_t number, Instant at) {
     });
     event_ = number;
     at_ = at;
+    course_.times.resize(number + 1, at);
+}
+
+void Moments::begin_fault(std::optional<std::size_t>& place, Moment fault) {
+    end_fault(place);
+    place = course_.moments.size();
+    fault.ended = Moment::kInForce;
+    add(std::move(fault));
+}
+
+void Moments::end_fault(std::optional<std::size_t>& place) {
+    if (place) course_.moments[*place].ended = event_;
+    place.reset();
+}
+
+void Moments::on_pause(ServerId server, bool paused) {
+    if (!paused) return end_fault(seen_[server].paused);
+    begin_fault(seen_[server].paused, {.kind = Moment::Kind::Fault,
+                                       .server = server,
+                                       .words = "is paused",
+                                       .fault = FaultKind::Stall});
+}
+
+// A fault of the network lasts until all links of its event are open again.
+void Moments::on_link(ServerId from, ServerId to, LinkState state) {
+    course_.link_changes[event_][{from, to}] = state;
+    for (auto& [began, links] : course_.cuts) {
+        if (links.erase({from, to}) > 0 && links.empty()) set_end_of_cuts(began, event_);
+    }
+    std::erase_if(course_.cuts, [](const auto& each) { return each.second.empty(); });
+    if (state == LinkState::Open) return;
+    course_.cuts[event_][{from, to}] = state;
+    set_end_of_cuts(event_, Moment::kInForce);
+}
+
+void Moments::set_end_of_cuts(uint64_t began, uint64_t ended) {
+    for (Moment& m : std::ranges::equal_range(course_.moments, began, {}, &Moment::event)) {
+        if (m.fault == FaultKind::Network && !m.server) m.ended = ended;
+    }
 }
 
 void Moments::on_start(const Options& options, const Recovered&) {
@@ -59,18 +112,19 @@ void Moments::on_start(const Options& options, const Recovered&) {
     seen_[options.id].commit = seen_[options.id].applied = LogIndex();
     course_.election_timeout = options.election_timeout_min;
     seen_[options.id].damaged = false;
-    if (!started_.insert(options.id).second) {
-        add({.kind = Moment::Kind::Up, .server = options.id});
-        course_.inputs.on_restart(event_, options.id);
-    }
+    end_fault(seen_[options.id].down);
+    course_.inputs.on_start(event_, options.id);
 }
 
 void Moments::on_crash(ServerId server) {
-    add({.kind = Moment::Kind::Down, .server = server});
+    end_fault(seen_[server].paused);
+    begin_fault(seen_[server].down, {.kind = Moment::Kind::Down, .server = server});
     course_.inputs.on_crash(server);
     made_.erase(server);
     course_.machine_steps.erase(server);
     course_.interruptions.erase(server);
+    course_.misapplied.erase(server);
+    seen_[server].machine = {};
 }
 
 void Moments::on_wiped(ServerId server) {
@@ -232,7 +286,9 @@ void Moments::note_step_back(ServerId server, const char* what, LogIndex& known,
 }
 
 void Moments::on_library_load(ServerId server, LogIndex index) {
-    note_step_back(server, "applied", seen_[server].applied, index);
+    // Its reports may lag behind a load, so a load is compared with what was really applied.
+    note_step_back(server, "applied", seen_[server].machine.index, index);
+    seen_[server].machine = {index, event_, true};
     add({.kind = Moment::Kind::Loads, .server = server, .to = index});
     course_.inputs.add_result(event_, server, phrase("loads a snapshot up to entry {}", index));
 }
@@ -260,7 +316,7 @@ void Moments::on_library_send(ServerId from, ServerId to, uint64_t message) {
 
 void Moments::on_library_arrival(ServerId at, ServerId from, uint64_t message) {
     const Said* said = course_.messages.on_arrival(event_, at_, {from, at, message});
-    last_message_ = said == nullptr ? "a message" : said->text.empty() ? said->words : said->text;
+    last_message_ = said == nullptr ? "a message" : said->words;
 }
 
 // Entries only change at the end of a log.
@@ -338,11 +394,31 @@ void Moments::compare_states(ServerId server, const AppliedEntry& application) {
         since(event_, fact(server, "differs after entry {} in {}", application.index, part));
 }
 
+// A library applies only the entries with commands, so a gap counts only if another server has
+// applied something there.
+void Moments::check_order(ServerId server, LogIndex index) {
+    const MachineStep last = std::exchange(seen_[server].machine, {index, event_});
+    first_appliers_.try_emplace(index, server);
+    const auto next = first_appliers_.upper_bound(last.index);
+    if (index > last.index && next->first == index) return;
+    const std::string before = !last.index  ? "its start"
+                               : last.loads ? phrase("a snapshot up to entry {}", last.index)
+                                            : phrase("entry {}", last.index);
+    course_.misapplied.try_emplace(
+        server, since(event_, fact(server, "applies entry {} next after {}", index, before)),
+        index <= last.index
+            ? "its state contains that entry already"
+            : phrase("it skips entry {}, which server {} has applied", next->first, next->second));
+}
+
 // The commands in the log of a library have no term, but the log has.
 void Moments::on_apply(ServerId server, const AppliedEntry& application) {
     compare_states(server, application);
-    if (!seen_[server].of_library)
+    if (seen_[server].of_library) {
+        check_order(server, application.index);
+    } else {
         course_.machine_steps[server].push_back({application.index, event_});
+    }
     const std::vector<Term>& log = terms_in_log(server);
     const auto index = static_cast<std::size_t>(application.index.value());
     if (application.entry.term || index >= log.size()) return;
@@ -414,8 +490,6 @@ void Moments::note_sources(const TraceEvent& line) {
     if (work.size() > kStorageLinesMax) work.pop_front();
 }
 
-// What happens to processes is known already, and the operator's requests are messages. Several
-// lines may tell the same; the first one says most.
 void Moments::on_event(const TraceEvent& event) {
     note_sources(event);
     if (event.kind == TraceKind::Lost && event.server && event.peer) {
@@ -425,7 +499,6 @@ void Moments::on_event(const TraceEvent& event) {
     if (event.topic == TraceTopic::Log) {
         const std::string logs = phrase("logs \"{}\"", shortened(event.words));
         course_.last_logged[event.server] = {phrase("server {}", event.server), logs, event_};
-        course_.inputs.add_result(event_, event.server, logs);
     }
     const bool is_gap = event.topic == TraceTopic::HeldUpInGap;
     if ((is_gap || event.topic == TraceTopic::HeldUp) && !event.gist.empty()) {
@@ -441,18 +514,34 @@ void Moments::on_event(const TraceEvent& event) {
     if (event.kind == TraceKind::Wake && event.topic == TraceTopic::None && !event.gist.empty()) {
         note_thread(event);
     }
-    if (event.kind != TraceKind::Fault || event.fault == FaultKind::Request) return;
-    if (event.fault == FaultKind::Process) return;
-    if (event.topic == TraceTopic::NoTarget) return;
-    if (!course_.moments.empty() && course_.moments.back().event == event_) {
-        const Moment& last = course_.moments.back();
-        if (last.kind == Moment::Kind::Fault && last.fault == event.fault) return;
+    if (event.kind == TraceKind::Fault) note_fault(event);
+}
+
+// What happens to processes is known already, and the operator's requests are messages. Several
+// lines may tell the same; the first one says most.
+void Moments::note_fault(const TraceEvent& line) {
+    if (line.topic == TraceTopic::Recovery) course_.recovery = event_;
+    if (line.fault == FaultKind::Request || line.fault == FaultKind::Process) return;
+    if (line.topic == TraceTopic::NoTarget) return;
+    Moment fault{.kind = Moment::Kind::Fault,
+                 .server = line.server,
+                 .words = line.words,
+                 .fault = line.fault,
+                 .concerned = line.concerned};
+    if (line.fault == FaultKind::Stall) {
+        // The lines of a server say in turns that its disk hangs, and that it works again.
+        if (!line.server) return;
+        std::optional<std::size_t>& hung = seen_[line.server].hung;
+        fault.words = "has a hung disk";
+        return hung ? end_fault(hung) : begin_fault(hung, std::move(fault));
     }
-    add({.kind = Moment::Kind::Fault,
-         .server = event.server,
-         .words = event.words,
-         .fault = event.fault,
-         .concerned = event.concerned});
+    // The recovery begins the faults of several servers at once.
+    if (!course_.moments.empty() && course_.moments.back().event == event_ && !course_.recovery) {
+        const Moment& last = course_.moments.back();
+        if (last.kind == Moment::Kind::Fault && last.fault == line.fault) return;
+    }
+    add(std::move(fault));
+    if (course_.cuts.contains(event_)) set_end_of_cuts(event_, Moment::kInForce);
 }
 
 }  // namespace wavetank

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/explain/inputs.h"
+#include "sim/explain/links.h"
 #include "sim/explain/messages.h"
 #include "sim/observe/observation.h"
 #include "sim/record/trace.h"
@@ -28,7 +29,6 @@ struct Moment {
         Leads,      // wins `term`; `words`: its members, unless they are the first ones
         Deposed,    // leads `term` no more
         Down,
-        Up,
         Wiped,      // has lost its disk
         DiskFails,  // a server of a library gets an error: `words`
         Fault,      // of its clock, disk and so on, or of the network between `concerned`: `words`
@@ -46,6 +46,9 @@ struct Moment {
     FaultKind fault = FaultKind::Process;
     std::vector<ServerId> concerned = {};
     bool follows_failure = false;  // of a step, in the same event
+    // Of a fault: the event in which it has ended. Zero: it has no duration, or none is known.
+    uint64_t ended = 0;
+    static constexpr uint64_t kInForce = UINT64_MAX;
 };
 
 // An entry that some server has written.
@@ -93,6 +96,16 @@ struct MachineStep {
 
 // The course of a run.
 struct Course {
+    Instant at(uint64_t event) const;  // of the last event, if this one is later
+    // "12 ms": from one event to another, or to the last one.
+    std::string time_between(uint64_t from, uint64_t to) const;
+    std::string words_of_links_in(uint64_t event) const;  // see words_of_links
+
+    std::vector<Instant> times;  // by event
+    uint64_t recovery = 0;       // the event in which the faults of the scenario end, if they have
+    std::map<uint64_t, LinkStates> link_changes;  // by event
+    std::map<uint64_t, LinkStates>
+        cuts;  // the links that are not open now, by the event since when
     std::vector<Moment> moments;
     Messages messages;
     std::map<std::pair<LogIndex, Term>, KnownEntry> entries;
@@ -112,6 +125,8 @@ struct Course {
     // For each server and place: the last one, and the last one that has outlasted a role.
     std::vector<HeldGoroutine> held_goroutines;
     std::map<ServerId, std::vector<MachineStep>> machine_steps;  // since the server started
+    // By server of a library, since it started: its first entry out of order, and what is wrong.
+    std::map<ServerId, std::pair<Fact, std::string>> misapplied;
     std::optional<Fact> other_state;  // the first one that differs from that of another server
     // For each snapshot that a server has written: who wrote the same bytes first.
     std::map<std::pair<ServerId, LogIndex>, Fact> snapshot_origins;
@@ -128,12 +143,7 @@ class Moments : public Observer, public TraceSink {
     void on_event(uint64_t number, Instant at) override;
     void on_start(const Options& options, const Recovered&) override;
     void on_crash(ServerId server) override;
-    void on_pause(ServerId server, bool paused) override {
-        add({.kind = Moment::Kind::Fault,
-             .server = server,
-             .words = paused ? "is paused" : "continues",
-             .fault = FaultKind::Stall});
-    }
+    void on_pause(ServerId server, bool paused) override;
     void on_wiped(ServerId server) override;
     void on_write(ServerId server, const Write& write) override;
     void on_step(const Observation& now) override;
@@ -151,6 +161,7 @@ class Moments : public Observer, public TraceSink {
     void on_request(ServerId server, const ClientRequest& request) override;
     void on_reply(ServerId server, const ClientReply& reply) override;
     void on_event(const TraceEvent& event) override;
+    void on_link(ServerId from, ServerId to, LinkState state) override;
     void on_input(const TraceEvent& input) override { course_.inputs.on_input(event_, input); }
 
  protected:
@@ -173,9 +184,16 @@ class Moments : public Observer, public TraceSink {
         std::vector<Term> log;
         LogIndex commit;
         LogIndex applied;
+        MachineStep machine;  // the last one
+        // The places in Course::moments of the faults that are in force.
+        std::optional<std::size_t> down, paused, hung;
     };
     void follow_log(const LibraryStep& now, Seen& seen);
     void note_step_back(ServerId server, const char* what, LogIndex& known, LogIndex now);
+    void note_fault(const TraceEvent& line);
+    void begin_fault(std::optional<std::size_t>& place, Moment fault);
+    void end_fault(std::optional<std::size_t>& place);
+    void set_end_of_cuts(uint64_t began, uint64_t ended);
     void note_sources(const TraceEvent& line);
     void note_snapshot(ServerId server, const Write& write);
     void note_thread(const TraceEvent& line);
@@ -184,6 +202,7 @@ class Moments : public Observer, public TraceSink {
     void note_leader(ServerId server, Term term, const Configuration& members);
     void note_commit(ServerId server, LogIndex commit);
     void compare_states(ServerId server, const AppliedEntry& application);
+    void check_order(ServerId server, LogIndex index);
     void note_entry(LogIndex index, const Entry& entry);
     void add(Moment moment) {
         moment.event = event_;
@@ -202,9 +221,9 @@ class Moments : public Observer, public TraceSink {
         Instant time;
     };
     std::map<LogIndex, StateParts> first_states_;
+    std::map<LogIndex, ServerId> first_appliers_;  // of a library
     std::string last_message_;
     std::string next_message_;
-    std::set<ServerId> started_;
     std::optional<Configuration> first_members_;
     // The last entry that a leader has made before it began to write it.
     std::map<ServerId, std::pair<Term, LogIndex>> made_;

@@ -52,7 +52,7 @@ void add_elections(const Course& course, uint64_t recovery, Cards& cards) {
 }
 
 // A step is described by its effects.
-void add_lines(const Recording& run, const std::vector<TraceEvent>& lines, Cards& cards) {
+void add_lines(const Course& course, const std::vector<TraceEvent>& lines, Cards& cards) {
     for (auto line = lines.begin(); line != lines.end(); ++line) {
         Card& card = cards[line->number];
         const auto next = std::next(line);
@@ -66,7 +66,7 @@ void add_lines(const Recording& run, const std::vector<TraceEvent>& lines, Cards
                 std::span(std::ranges::lower_bound(lines, line->number, {}, &TraceEvent::number),
                           std::ranges::upper_bound(lines, line->number, {}, &TraceEvent::number));
             const bool is_alone = std::ranges::count(same, line->fault, &TraceEvent::fault) == 1;
-            const std::string links = is_alone ? run.words_of_links(line->number) : "";
+            const std::string links = is_alone ? course.words_of_links_in(line->number) : "";
             card.add(Card::Fault, "", links.empty() ? line->words : "the network " + links);
         } else if (line->server) {
             const char* colon = line->fault == FaultKind::Process ? "" : ":";
@@ -183,7 +183,7 @@ std::vector<StoryStep> StepRecorder::passing_story(const Recording& recording) c
     const std::vector<Recording::Mark>& marks = recording.marks;
     Cards cards;
     add_elections(all(), recovery_, cards);
-    add_lines(recording, lines_, cards);
+    add_lines(all(), lines_, cards);
     if (recovery_ != UINT64_MAX)
         cards[recovery_].add(Card::Recovery, "recovery",
                              "all faults end, and Wavetank tests that the cluster works");

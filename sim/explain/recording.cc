@@ -1,11 +1,7 @@
 // The trace gives the words, the observer everything else.
 #include "sim/explain/recording.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
 #include <algorithm>
-#include <tuple>
 
 #include "core/quorum/configuration.h"
 #include "core/wire/newer_fields.h"
@@ -73,41 +69,6 @@ uint32_t first_mark_since(const Recording& run, uint64_t event) {
     return static_cast<uint32_t>(mark - run.marks.begin());
 }
 
-std::string words_of_ends(std::set<uint32_t> ids) {
-    const bool has_clients = ids.erase(0) > 0;
-    if (ids.empty()) return "the clients";
-    return fmt::format("server{} {}{}", ids.size() == 1 ? "" : "s", fmt::join(ids, ", "),
-                       has_clients ? " and the clients" : "");
-}
-
-// Describes and removes the links of the sender with the most receivers, and of all senders like
-// it.
-std::string take_largest_group(std::map<Recording::Link, LinkState>& links) {
-    std::map<std::tuple<LinkState, bool, ServerId>, std::set<uint32_t>> receivers;
-    for (const auto& [link, state] : links) {
-        const auto back = links.find({link.second, link.first});
-        const bool both_ways = back != links.end() && back->second == state;
-        receivers[{state, both_ways, link.first}].insert(link.second.value());
-    }
-    const auto [kind, to] = *std::ranges::max_element(
-        receivers, {}, [](const auto& each) { return each.second.size(); });
-    const auto [state, both_ways, first] = kind;
-    std::set<uint32_t> from;
-    for (const auto& [each, ends] : receivers) {
-        const ServerId sender = std::get<ServerId>(each);
-        if (each != std::tuple(state, both_ways, sender) || ends != to) continue;
-        from.insert(sender.value());
-        for (const uint32_t end : ends) {
-            links.erase({sender, ServerId(end)});
-            if (both_ways) links.erase({ServerId(end), sender});
-        }
-    }
-    static constexpr const char* kVerbs[] = {"restores", "cuts", "clogs"};
-    return fmt::format("{} the link{} {} {} {} {}", kVerbs[static_cast<int>(state)],
-                       from.size() * to.size() == 1 ? "" : "s", both_ways ? "between" : "from",
-                       words_of_ends(from), both_ways ? "and" : "to", words_of_ends(to));
-}
-
 }  // namespace
 
 Term Recording::State::term_at(LogIndex index) const {
@@ -127,17 +88,9 @@ std::optional<uint32_t> Recording::find(uint64_t event, ServerId server) const {
     return static_cast<uint32_t>(mark - marks.begin());
 }
 
-std::string Recording::words_of_links(uint64_t event) const {
-    const auto found = links.find(first_mark_since(*this, event));
-    if (found == links.end()) return "";
-    std::map<Link, LinkState> changed;
-    for (const auto& [link, change] : found->second) {
-        if (change.event == event) changed[link] = change.state;
-    }
-    if (changed.empty()) return "";
-    std::string words = take_largest_group(changed);
-    if (!changed.empty()) words += ", and " + take_largest_group(changed);
-    return changed.empty() ? words : words + ", among others";
+void Recorder::mark_step(uint64_t event, ServerId server, const std::string& words) {
+    if (event == event_ && server && !recording_.find(event, server))
+        recording_.marks.push_back({event, at_, server, MarkKind::Check, words, {}});
 }
 
 void Recorder::mark_finding(uint64_t event, ServerId server, const std::string& words) {
@@ -215,7 +168,8 @@ void Recorder::on_event(const TraceEvent& event) {
 }
 
 void Recorder::on_link(ServerId from, ServerId to, LinkState state) {
-    recording_.links[first_mark_since(recording_, event_)][{from, to}] = {event_, state};
+    Moments::on_link(from, to, state);
+    recording_.links[first_mark_since(recording_, event_)][{from, to}] = state;
 }
 
 void Recorder::on_start(const Options& options, const Recovered& recovered) {

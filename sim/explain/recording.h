@@ -73,17 +73,12 @@ struct Recording {
         ClientId client;    // zero: not a client's command
         uint64_t told = 0;  // event in which the client's request was answered with ok; zero: never
     };
-    using Link = std::pair<ServerId, ServerId>;  // from, to; zero: the clients
-    struct LinkChange {
-        uint64_t event = 0;
-        LinkState state = LinkState::Open;
-    };
 
     std::vector<Mark> marks;  // in the order of time
     std::vector<Flight> flights;
     std::map<ServerId, std::vector<State>> states;
     // By the first mark at or after the change. All links are open at the start.
-    std::map<uint32_t, std::map<Link, LinkChange>> links;
+    std::map<uint32_t, LinkStates> links;
     std::vector<Entry> entries;  // those that were written in the recorded time
     std::string last_message;    // the last one that arrived, in words
 
@@ -91,9 +86,6 @@ struct Recording {
 
     // Nothing if the recording has no such mark.
     std::optional<uint32_t> find(uint64_t event, ServerId server) const;
-    // What the network does in an event: "cuts the links from server 1 to servers 2, 3". Empty if
-    // no link changes its state.
-    std::string words_of_links(uint64_t event) const;
 };
 
 class Recorder : public Moments {
@@ -107,6 +99,8 @@ class Recorder : public Moments {
     // `words` replace those of a step that fails there: the recorded run has no history of the
     // clients, so it may give a wrong reason.
     void mark_finding(uint64_t event, ServerId server, const std::string& words);
+    // Gives the server a mark in this event, if that is the last one.
+    void mark_step(uint64_t event, ServerId server, const std::string& words);
     // Call this once, after the run.
     Recording take();
 
@@ -126,8 +120,6 @@ class Recorder : public Moments {
     void on_durable(ServerId server, WriteId upto) override;
 
  private:
-    using Link = Recording::Link;
-
     Recording::Mark* here(ServerId server);
     std::optional<uint32_t> place(ServerId server);
     void set_state(ServerId server, Recording::State state);

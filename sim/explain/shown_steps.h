@@ -14,14 +14,15 @@ namespace wavetank {
 struct ShownStep {
     std::string title;  // "servers 1, 3"
     std::string text;   // what they did
-    std::string why;    // it matters; see reasons.h. Of a finding: what it contradicts
-    uint32_t mark = 0;  // the last event of the step
+    std::string wrong;  // see StoryStep
+    uint32_t mark = 0;  // the first event of the step
     // All its events, and those in which their messages were sent.
     std::set<uint32_t> marks;
+    bool is_needed = false;
 };
 
-// In the order of time. Steps before the recording began are left out. With a finding, the last
-// step is the finding itself.
+// The steps of the story, except those before the recording began. With a finding, one more step is
+// the finding itself.
 std::vector<ShownStep> shown_steps(const Recording& recording, const std::vector<StoryStep>& story,
                                    const Finding* finding);
 

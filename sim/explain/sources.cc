@@ -22,10 +22,8 @@ const Said* sent_last(const Teller& teller, const Wanted& wanted) {
 void tell_change(Teller& teller, Teller::Weight weight, ServerId server,
                  const StateChange& change) {
     if (change.event == 0 || teller.has({change.event, server})) return;
-    teller
-        .choose(weight, {phrase("server {}", server), change.words, change.event},
-                {change.event, server})
-        .without_message = change.without_message;
+    teller.choose(weight, {phrase("server {}", server), change.words, change.event},
+                  {change.event, server});
 }
 
 void tell_last_heard(Teller& teller, ServerId server, ServerId from) {
@@ -38,36 +36,7 @@ void tell_last_heard(Teller& teller, ServerId server, ServerId from) {
                 {said->last_came, phrase("last hears from server {}: {}", from, said->words)});
 }
 
-void tell_last_campaign(Teller& teller) {
-    const Said* asks = sent_last(teller, [](const Said& each) { return each.asks_for_vote; });
-    if (asks == nullptr) return;
-    teller.choose_sent(Teller::Cause, *asks);
-    for (const auto& voter : teller.course().inputs.last()) {
-        const Said* answer = sent_last(teller, [&](const Said& each) {
-            return each.kind == Said::Kind::Election && !each.asks_for_vote &&
-                   each.from.server == voter.first && each.to == asks->from;
-        });
-        if (answer != nullptr) teller.choose_sent(Teller::Main, *answer);
-    }
-}
-
 }  // namespace
-
-void tell_state_of(Teller& teller, ServerId server) {
-    std::string state = teller.course().inputs.state_of(server);
-    if (state.empty()) return;
-    const auto open = teller.course().open_writes.find(server);
-    const auto loses_it = [&](const Moment& m) {
-        return m.server == server && m.event >= open->second.front().event;
-    };
-    if (open != teller.course().open_writes.end() && !open->second.empty() &&
-        teller.find(Moment::Kind::Down, loses_it).empty()) {
-        const OpenWrite& write = open->second.front();
-        state += phrase("; has not finished its write of event {}: {}", write.event, write.words);
-    }
-    teller.choose(Teller::Cause, {phrase("server {}", server), state, teller.end()},
-                  {teller.end(), server});
-}
 
 void tell_last_changes(Teller& teller, RuleTopic topic) {
     const Subject& subject = teller.subject();
@@ -106,51 +75,6 @@ bool tell_last_news(Teller& teller) {
         tell_change(teller, Teller::Main, election->first.first, election->second[1]);
     }
     return has_news;
-}
-
-// A random fault is logged up to a nanosecond late (sim/fault/fault_log.h).
-void tell_proved_faults(Teller& teller, const ProvedFaults& proved) {
-    const std::vector<TraceEvent>& lines = teller.course().faults_and_steps;
-    for (const ProvedFaults::Fault& fault : proved.needed) {
-        uint64_t round = 0;
-        auto line = std::ranges::find_if(lines, [&](const TraceEvent& each) {
-            if (fault.label.empty()) return each.at + nanoseconds(1) >= fault.at;
-            return each.kind == TraceKind::Step && each.gist == fault.label &&
-                   round++ == fault.round;
-        });
-        if (line == lines.end()) continue;  // it comes after the failure
-        const bool has_effect = line + 1 != lines.end() && line[1].number == line->number &&
-                                line[1].kind == TraceKind::Fault;
-        if (line->kind == TraceKind::Step && has_effect) ++line;
-        teller.choose(Teller::Proved, {"needed", fault.words, line->number},
-                      {line->number, line->server});
-    }
-}
-
-void tell_standstill(Teller& teller) {
-    const Teller::Found led = teller.find(Moment::Kind::Leads, [](const Moment&) { return true; });
-    const auto ends_term = [&](const Moment& m) {
-        return m.server == led.back()->server && m.event > led.back()->event;
-    };
-    if (led.empty() || !teller.find(Moment::Kind::Deposed, ends_term).empty() ||
-        !teller.find(Moment::Kind::Down, ends_term).empty()) {
-        return tell_last_campaign(teller);
-    }
-    const ServerId leader = led.back()->server;
-    const std::vector<ServerId>& named = teller.subject().servers;
-    const auto behind = std::ranges::find_if(named, [&](ServerId id) { return id != leader; });
-    for (const bool from_leader : {true, false}) {
-        for (const bool is_sign : {false, true}) {
-            const Said* said = sent_last(teller, [&](const Said& each) {
-                const ServerId peer = (from_leader ? each.to : each.from).server;
-                return (from_leader ? each.from : each.to).server == leader && peer &&
-                       (behind == named.end() || peer == *behind) && !each.is_of_library() &&
-                       (each.kind == Said::Kind::Sign) == is_sign;
-            });
-            if (said != nullptr) teller.choose_sent(is_sign ? Teller::Main : Teller::Cause, *said);
-        }
-    }
-    tell_state_of(teller, behind == named.end() ? leader : *behind);
 }
 
 void tell_snapshot_origins(Teller& teller) {

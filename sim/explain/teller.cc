@@ -6,10 +6,52 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
 #include "sim/observe/findings.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
+namespace {
+
+// The lines that reports/facts.h needs for these rows on a terminal of 100 columns.
+std::size_t lines_for(const std::vector<Fact>& rows) {
+    constexpr std::size_t kColumns = 92;
+    std::size_t who = 0;
+    for (const Fact& row : rows) who = std::max(who, row.who.size());
+    const std::size_t taken = who + phrase("    event {}", rows.back().event).size();
+    std::size_t lines = 0;
+    for (const Fact& row : rows)
+        lines += wrapped(row.what, kColumns - std::min(taken, kColumns - 20)).size();
+    return lines;
+}
+
+// A library's messages have many fields that their kind does not use. So positions in the log that
+// are zero are left out, such as "Commit:0"; flags stay.
+void drop_zero_positions(std::string& words) {
+    for (const std::string_view key :
+         {"ndex:", "erm:", "ommit:", "ntries:", "ntry:", "count:", "Hint:"}) {
+        for (std::size_t at = 0; (at = words.find(key, at + 1)) != std::string::npos;) {
+            const std::size_t end = words.find_first_of(" }", at);
+            const std::size_t begin = words.find_last_of(" {", at);
+            const std::string value = words.substr(at + key.size(), end - at - key.size());
+            if (end == std::string::npos || begin == std::string::npos) break;
+            if (value != "0" && value != "[0]") continue;
+            const bool is_first = words[begin] == '{';
+            words.erase(is_first ? begin + 1 : begin,
+                        end - begin - (is_first && words[end] == '}' ? 1 : 0));
+            at = begin;
+        }
+    }
+}
+
+}  // namespace
+
+std::string words_of_age(const Course& course, const Said& said) {
+    const bool is_outdated = said.term && said.term < said.came_in;
+    if (!is_outdated && said.age <= course.election_timeout) return "";
+    return phrase(" (sent {} earlier{})", rounded(said.age),
+                  said.term ? phrase(", in term {}", said.term) : "");
+}
 
 std::string servers_of(const Teller::Found& moments) {
     std::set<uint32_t> ids;
@@ -94,7 +136,9 @@ const Said* Teller::cause() const {
 StoryStep& Teller::choose(Weight weight, Fact fact, const ServerEvent& place) {
     for (Chosen& c : chosen_) {
         const Fact& known = c.step.fact;
-        if (known.event == fact.event && known.what == fact.what) return c.step;
+        if (known.event != fact.event || known.what != fact.what) continue;
+        c.weight = std::max(c.weight, weight);
+        return c.step;
     }
     if (place.server) name(place.server);
     return chosen_.emplace_back(Chosen{{std::move(fact), {place}}, weight}).step;
@@ -104,7 +148,6 @@ StoryStep& Teller::choose(Weight weight, const Found& moments, std::string what)
     const Moment& first = *moments.front();
     StoryStep& step = choose(weight, {servers_of(moments), std::move(what), first.event},
                              {first.event, first.server});
-    step.moment = first;
     for (const Moment* m : moments) {
         if (m != &first) step.places.push_back({m->event, m->server});
     }
@@ -119,7 +162,9 @@ void Teller::choose_sent(Weight weight, const Said& said) {
                               : answers ? "answers"
                                         : "sends",
                               words_of(said.to), said.words);
-    if (said.times > 1) what += phrase(" ({} times, until event {})", said.times, said.last);
+    if (said.times > 1)
+        what +=
+            phrase(" ({} times in {})", said.times, course_.time_between(said.first, said.last));
     if (!answers && said.came == 0) {
         const auto losses = course_.losses.find({said.from.server, said.to.server});
         const bool lost =
@@ -127,28 +172,35 @@ void Teller::choose_sent(Weight weight, const Said& said) {
         what += lost ? ", which is lost" : ", which has not arrived";
     }
     choose(weight, {words_of(said.from), std::move(what), said.first},
-           {said.first, asks ? said.to.server : said.from.server})
-        .said = said;
+           {said.first, asks ? said.to.server : said.from.server});
 }
 
+// Of equal weights, the oldest step is left out first.
 std::vector<StoryStep> Teller::steps() {
-    std::stable_sort(chosen_.begin(), chosen_.end(), [](const Chosen& a, const Chosen& b) {
-        return a.step.fact.event < b.step.fact.event;
-    });
-    const auto room =
-        kStoryMax + static_cast<std::size_t>(std::ranges::count(chosen_, Proved, &Chosen::weight));
-    for (const Weight weight : {Fault, Detail, Main, Cause}) {
-        for (std::size_t i = 0; chosen_.size() > room && i < chosen_.size();) {
-            if (chosen_[i].weight == weight) {
-                chosen_.erase(chosen_.begin() + static_cast<std::ptrdiff_t>(i));
-            } else {
-                ++i;
-            }
-        }
+    constexpr std::size_t kLengthMax = 190;
+    std::ranges::stable_sort(chosen_, {}, [](const Chosen& c) { return c.step.fact.event; });
+    const auto wrong =
+        std::ranges::find_if(chosen_, [](const Chosen& c) { return !c.step.wrong.empty(); });
+    if (wrong != chosen_.end()) {
+        std::erase_if(chosen_, [fact = wrong->step.fact](const Chosen& c) {
+            return c.weight < Cause && c.step.fact.event == fact.event &&
+                   c.step.fact.who == fact.who;
+        });
     }
-    std::vector<StoryStep> steps;
-    for (Chosen& chosen : chosen_) steps.push_back(std::move(chosen.step));
-    return steps;
+    for (Chosen& chosen : chosen_) {
+        std::string& what = chosen.step.fact.what;
+        drop_zero_positions(what);
+        if (what.size() > kLengthMax) what = wrapped(what, kLengthMax).front() + " ...";
+    }
+    while (true) {
+        std::vector<StoryStep> steps;
+        steps.reserve(chosen_.size());
+        for (const Chosen& chosen : chosen_) steps.push_back(chosen.step);
+        const bool is_short = steps.size() <= kStoryMax;
+        if (steps.size() <= 1 || (is_short && lines_for(rows_of(steps)) <= kStoryLinesMax))
+            return steps;
+        chosen_.erase(std::ranges::min_element(chosen_, {}, &Chosen::weight));
+    }
 }
 
 }  // namespace wavetank

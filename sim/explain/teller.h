@@ -15,7 +15,7 @@ class Teller {
  public:
     using Found = std::vector<const Moment*>;
     // If there are too many steps, those of low weight are left out first.
-    enum Weight : uint8_t { Fault, Detail, Main, Cause, Proved };  // Proved: never
+    enum Weight : uint8_t { Fault, Detail, Needed, Main, Cause, Wrong };
 
     // Both must outlive this object. Without a finding, the story is about the whole run.
     Teller(const Course& course, const Finding* finding);
@@ -62,7 +62,7 @@ class Teller {
     // That this was sent, and what became of it.
     void choose_sent(Weight weight, const Said& said);
 
-    // In the order of time; at most kStoryMax.
+    // In the order of time; the heaviest ones that fit.
     std::vector<StoryStep> steps();
 
  private:
@@ -83,6 +83,12 @@ class Teller {
 };
 
 std::string servers_of(const Teller::Found& moments);  // "servers 1, 3"
+// The kinds of a library's messages that make up less than a tenth of them.
+std::set<std::string> rare_kinds(const Course& course);
+std::string kind_of(const Said& said);  // "AppendEntries" of "AppendEntries{term:3}"
+// Of a library's message that is older than an election timeout or than the term of its receiver:
+// " (sent 2.1 s earlier, in term 6)". Otherwise empty.
+std::string words_of_age(const Course& course, const Said& said);
 
 // --- Sources of every story ---
 
@@ -92,10 +98,6 @@ void tell_last_changes(Teller& teller, RuleTopic topic);
 // For a failed step: what has changed in its event, or else the last election that has begun. False
 // if nothing has changed in its event.
 bool tell_last_news(Teller& teller);
-void tell_proved_faults(Teller& teller, const ProvedFaults& proved);
-// What the server that waits and its leader have last tried, and what became of it. Without a
-// leader: the last campaign.
-void tell_standstill(Teller& teller);
 // Who has made the snapshots that the finding names by server and index.
 void tell_snapshot_origins(Teller& teller);
 // When the state machine of the finding's server has reached the indexes that the finding names.
@@ -109,11 +111,34 @@ void tell_client(Teller& teller);
 // The files, commits and syncs of the finding's server. False if it has no files.
 bool tell_storage(Teller& teller);
 
-// The deciding input, with the server's state before it, and what the server did.
+// The first step that the states prove wrong, if there is one, and what led to it.
+void tell_wrong_step(Teller& teller, std::string_view oracle);
+
+// The faults that a story may tell. Crashes always count.
+struct Suspects {
+    std::vector<FaultKind> kinds;
+    uint64_t beginning = 0;
+    bool delays_count = true;     // otherwise a fault of the network must have lost a message
+    bool old_disks_count = true;  // a disk that a server of the finding has lost at any time
+};
+// The last ones that have touched a server of the story.
+void tell_faults(Teller& teller, const Suspects& suspects);
+void tell_faults_in_force(Teller& teller);
+// Lost data may do its harm long after the crash.
+void tell_lost_data(Teller& teller);
+// Marks the steps of these faults, and adds those that are missing.
+void tell_needed_faults(Teller& teller, const ProvedFaults& proved);
+
+// The requests and messages that do not get on, and where the servers concerned have stopped.
+void tell_what_is_stuck(Teller& teller);
+// The last admin requests that were not refused, and the last change of the voters. If the run
+// `waits` for a request, only that one, and how far it has come.
+void tell_administration(Teller& teller, bool waits);
+// The role of the server at the end, and how far its log is.
+void tell_position(Teller& teller, Teller::Weight weight, ServerId server);
+
+// The deciding input, and what the server did with it.
 void tell_cause(Teller& teller);
-// The state of the finding's first server at the end.
-void tell_state(Teller& teller);
-void tell_state_of(Teller& teller, ServerId server);
 // Where threads of the finding's servers were stopped last while others ran.
 void tell_interruptions(Teller& teller);
 void tell_held_goroutines(Teller& teller);
@@ -129,8 +154,6 @@ void tell_leader(Teller& teller);
 void tell_leader_of(Teller& teller, Term term);
 // The last two elections. Every server is named then.
 void tell_last_leaders(Teller& teller);
-// The votes that have made the finding's server the leader of the newest term that it names.
-void tell_deciding_votes(Teller& teller);
 // Who voted for whom.
 void tell_votes(Teller& teller);
 // The first of these that the finding is about.
@@ -151,10 +174,10 @@ void tell_last_piece(Teller& teller);
 // The last messages of a library that came from an earlier term than that of their receiver. False
 // if there are none.
 bool tell_old_messages(Teller& teller);
-// The exchanges of a library that have repeated most in the last part of the run.
-void tell_repeats(Teller& teller);
-// The last message of a library with a snapshot that the finding's server has got since it started.
-void tell_last_snapshot_call(Teller& teller);
+// The last messages to the finding's server whose kinds are rare in this run, such as a snapshot.
+void tell_rare_messages(Teller& teller);
+// The message of a library's server that names the finding's entry, although its log lacks it.
+void tell_claim_of_entry(Teller& teller);
 // What is unusual about the library's servers that the finding names: an index that goes back, a
 // message that is older than an election timeout, and an earlier term as the leader.
 void tell_irregularities(Teller& teller);
@@ -162,8 +185,6 @@ void tell_irregularities(Teller& teller);
 void tell_commands(Teller& teller);
 // The last commands of the log that the finding is about, with their replies.
 void tell_last_commands(Teller& teller);
-// Who waits for whom, and since when.
-void tell_waiting(Teller& teller);
 // A read: which write it should have seen, who answered it, and why that server believed it could.
 void tell_read(Teller& teller);
 

@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "core/base/demangle.h"
+
 namespace wavetank {
 namespace {
 
@@ -173,8 +175,11 @@ bool KnownFailure::covers(std::string_view oracle, std::string_view text) const 
     if (message.empty()) return true;
     std::size_t end = text.find('\n');
     if (rule == kCrashRule && end != std::string_view::npos) end = text.find('\n', end + 1);
-    return holds_in_some_release(std::string(text.substr(0, end)),
-                                 [this](std::string_view line) { return is_part_of(line, *this); });
+    // Up to 0.6.0, the place of a crash was a mangled name.
+    const KnownFailure readable{rule, rule == kCrashRule ? demangled(message) : message};
+    return holds_in_some_release(std::string(text.substr(0, end)), [&](std::string_view line) {
+        return is_part_of(line, *this) || is_part_of(line, readable);
+    });
 }
 
 }  // namespace wavetank

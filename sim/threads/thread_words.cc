@@ -1,7 +1,6 @@
 // The words contain no address, so they are the same in each run of a seed.
 #include "sim/threads/thread_words.h"
 
-#include <cxxabi.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -10,45 +9,11 @@
 #include <cstdlib>
 #include <set>
 
+#include "core/base/demangle.h"
 #include "core/base/text.h"
 
 namespace wavetank {
 namespace {
-
-// Without result, parameters and template arguments.
-std::string short_name(std::string_view mangled) {
-    std::string whole(mangled.substr(0, mangled.find(".llvm")));
-    int status = 0;
-    if (whole.starts_with("_Z")) {
-        char* text = abi::__cxa_demangle(whole.c_str(), nullptr, nullptr, &status);
-        if (text != nullptr) whole = text;
-        std::free(text);
-    }
-    for (const auto& [code, sign] : {std::pair("$LT$", "<"), {"$GT$", ">"}}) {  // of Rust
-        for (std::size_t at = 0; (at = whole.find(code)) != whole.npos;) whole.replace(at, 4, sign);
-    }
-    std::string name;
-    int depth = 0;
-    for (const char c : whole) {
-        if (c == '(' || c == '<' || c == '[') ++depth;
-        if (depth == 0) name += c;
-        if (depth > 0 && (c == ')' || c == '>' || c == ']')) --depth;
-    }
-    for (const std::string_view noise : {" const", "::operator"}) {
-        for (std::size_t at = 0; (at = name.find(noise)) != name.npos;)
-            name.erase(at, noise.size());
-    }
-    // What is left of "(anonymous namespace)::".
-    for (std::size_t at = 0; (at = name.find("::::")) != name.npos;) name.erase(at, 2);
-    name.erase(name.find_last_not_of(' ') + 1);
-    name.erase(0, name.rfind(' ') + 1);
-    name.erase(0, name.find_first_not_of(':'));
-    constexpr std::size_t kHashOfRust = std::string_view("::h0123456789abcdef").size();
-    const std::size_t hash = name.rfind("::h");
-    const bool has_hash = hash != name.npos && name.size() - hash == kHashOfRust &&
-                          name.find_first_not_of("0123456789abcdef", hash + 3) == name.npos;
-    return has_hash ? name.substr(0, hash) : name;
-}
 
 // By the beginning of its mangled name, in C++ or Rust.
 bool is_of_standard_library(std::string_view mangled) {

@@ -64,16 +64,24 @@ TEST(PageData, EndsTheStoryWithTheFindingAndItsMessage) {
     EXPECT_EQ(data["finding"]["facts"][0][1], "sent to server 1: AppendEntries");
 }
 
-TEST(PageData, SaysWhyEachStepMattersAndWhatWasChecked) {
+TEST(PageData, HasTheWordsAndMarksOfTheStoryAndWhatWasChecked) {
     Example example;
-    Finding& finding = example.entry.record.findings[0];
-    finding.facts.insert(finding.facts.begin(), {"server 2", "committed another entry 5", 12});
+    example.story[0].wrong = "its own log is newer";
+    example.story[0].is_needed = true;
     example.entry.record.checks = {{"logs", ""}, {"disks", "there are none"}};
     const json data = example.data();
-    EXPECT_NE(data["steps"][0]["why"], "");
-    EXPECT_EQ(data["steps"][1]["why"], "but server 2 committed another entry 5");
+    EXPECT_EQ(data["steps"][0]["text"], "leads");
+    EXPECT_EQ(data["steps"][0]["wrong"], "its own log is newer");
+    EXPECT_EQ(data["steps"][0]["tag"], "Needed");
     EXPECT_EQ(data["checks"], json({"Wavetank checked logs.",
                                     "Wavetank did not check disks, because there are none."}));
+}
+
+TEST(PageData, WantsLatenciesOnlyForAFailureOfTime) {
+    Example example;
+    EXPECT_EQ(example.data()["timed"], false);
+    example.entry.record.findings[0].oracle = "service";
+    EXPECT_EQ(example.data()["timed"], true);
 }
 
 TEST(PageData, OfARunThatPassedHasNoFinding) {
@@ -85,26 +93,12 @@ TEST(PageData, OfARunThatPassedHasNoFinding) {
     EXPECT_EQ(data["steps"].size(), 1U);
 }
 
-TEST(PageData, HasNoRemarkAboutALaterLeader) {
+TEST(PageData, KeepsAStepWhoseEventHasNoMark) {
     Example example;
-    example.entry.record.findings[0].subject.indexes.clear();
-    example.story[0].moment = {.kind = Moment::Kind::Leads, .server = ServerId(2), .term = Term(2)};
-    example.run.states[ServerId(2)][0].role = Role::Leader;
-    Recording::State& rival = example.run.states[ServerId(1)][0];
-    rival.role = Role::Leader;
-    EXPECT_EQ(example.data()["steps"][0]["why"], "server 1 leads term 2, too");
-    rival.mark = 1;
-    EXPECT_EQ(example.data()["steps"][0]["why"], "it leads term 2 then");
-}
-
-TEST(PageData, HasOneCardForEachMarkInTheirOrder) {
-    Example example;
-    example.entry.record = {};
-    const StoryStep late{.fact = {"server 1", "crashes", 20}, .places = {{20, ServerId(1)}}};
-    example.story = {late, example.story[0], late};
+    example.story[1] = {.fact = {"server 1", "gets a vote", 21}, .places = {{21, {}}}};
     const json steps = example.data()["steps"];
-    ASSERT_EQ(steps.size(), 2U);
-    EXPECT_EQ(steps[0]["mark"], 0);
+    ASSERT_EQ(steps.size(), 3U);
+    EXPECT_EQ(steps[1]["mark"], 1);
 }
 
 TEST(PageData, KnowsNoAnswerAfterItsLastEvent) {
@@ -127,31 +121,6 @@ TEST(PageData, GivesAFailedStepTheReasonOfTheFinding) {
         {.kind = TraceKind::Check, .words = "no write", .topic = TraceTopic::StepFails});
     recorder.mark_finding(1, ServerId(), "the write was answered");
     EXPECT_EQ(recorder.take().marks.at(0).words, "fails: the write was answered");
-}
-
-TEST(PageData, SaysWhatANeededFaultDoes) {
-    Example example;
-    example.run.marks[0].server = ServerId();
-    example.story = {{.fact = {"needed", "isolate server 3", 10}, .places = {{10, {}}}}};
-    EXPECT_EQ(example.data()["steps"][0]["text"], "isolate server 3");
-    auto& links = example.run.links[0];
-    for (const ServerId peer : {ServerId(1), ServerId(2)})
-        links[{ServerId(3), peer}] = links[{peer, ServerId(3)}] = {10, LinkState::Cut};
-    EXPECT_EQ(example.data()["steps"][0]["text"],
-              "The network cuts the links between server 3 and servers 1, 2");
-    example.story.push_back({.fact = {"needed", "heal the network", 10}, .places = {{10, {}}}});
-    EXPECT_EQ(example.data()["steps"][0]["text"], "isolate server 3; heal the network");
-}
-
-TEST(PageData, SaysThatALeaderLacksACommittedEntry) {
-    Example example;
-    example.story[0].moment = {.kind = Moment::Kind::Leads, .server = ServerId(2), .term = Term(2)};
-    example.story[1] = {.fact = {"server 1", "follows (gets X)", 10},
-                        .places = example.story[0].places};
-    example.story[1].without_message = "follows";
-    const json card = example.data()["steps"][0];
-    EXPECT_EQ(card["text"], "leads; server 1 follows");
-    EXPECT_EQ(card["why"], "it lacks entry 5 of term 1, which server 1 has committed");
 }
 
 TEST(PageData, MovesALongRemarkOutOfTheHeadline) {

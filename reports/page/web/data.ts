@@ -3,8 +3,8 @@
 // A mark is what one event did at one server. Marks have numbers from 0, in the order of time.
 // "Differences": each value less the one before it.
 
-// `why` it matters, in half a sentence.
-export interface Step { title: string; text: string; why: string; mark: number; marks: number[] }
+// `wrong`: why a correct Raft would not have taken the step. `tag`: "Needed" for such a fault. Both may be empty.
+export interface Step { title: string; text: string; wrong: string; tag: string; mark: number; marks: number[] }
 
 // The entries `first` to `last` have the term `own` at `server`, and `chosen` at the others.
 // own 0: the finding is not about entries; then `chosen` is the term that it is about.
@@ -40,6 +40,7 @@ export interface Data {
   finding: Finding | null;
   timeline: Timeline | null;  // only if a step of the scenario has failed
   steps: Step[];
+  timed: boolean;  // the run has passed, or its failure is about time
   operations: Operations | null;
   checks: string[];  // what was checked, and what was not
   marks: { event: number[]; time: number[]; server: number[]; kind: number[]; words: string[] };  // event, time: differences

@@ -2,7 +2,7 @@
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { Axis, Range } from './axis';
 import { paint, paintCursor } from './draw';
-import { arrange, isNarrow } from './layout';
+import { arrange } from './layout';
 import { Run, upTo } from './model';
 import { heightOf, kTop, laneY, Scene } from './scene';
 import type { Selection } from './selected';
@@ -10,7 +10,6 @@ import { readTheme, Theme } from './theme';
 
 interface Props {
   run: Run; theme: Theme; cursor: number; hover: number; blend: number; range: Range; redraw: number;
-  captions: { current: HTMLOListElement | null };
   setHover: (m: number) => void; select: (selection: Selection) => void; go: (m: number) => void; show: (range: Range) => void;
 }
 
@@ -25,7 +24,7 @@ function sized(canvas: HTMLCanvasElement, scene: Scene, sharpness: number): Canv
 }
 
 export function Diagram(props: Props) {
-  const { run, range, captions, setHover, select, go, show } = props;
+  const { run, range, setHover, select, go, show } = props;
   const canvas = useRef<HTMLCanvasElement>(null), above = useRef<HTMLCanvasElement>(null);
   const scene = useRef<Scene | null>(null);
   const latest = useRef(props);
@@ -36,12 +35,8 @@ export function Diagram(props: Props) {
     const element = canvas.current!, box = element.parentElement!.getBoundingClientRect();
     const style = getComputedStyle(element);
     const [gutter, lane, clients] = ['--gutter', '--lane', '--clients'].map((name) => parseFloat(style.getPropertyValue(name)));
-    const narrow = isNarrow(), steps = run.data.steps.length, part = (box.width - gutter) / steps;
-    const columns = [...captions.current!.children].map((step, at) => {
-      if (narrow) return { left: at * part, right: (at + 1) * part };
-      const { left, right } = step.getBoundingClientRect();
-      return { left: left - box.left - gutter, right: right - box.left - gutter };
-    });
+    const part = (box.width - gutter) / run.data.steps.length;
+    const columns = run.data.steps.map((_, at) => ({ left: at * part, right: (at + 1) * part }));
     const axis = new Axis(run, columns, box.width - gutter, range, blend);
     scene.current = { run, axis, theme, width: box.width, gutter, lane, clients, cursor, hover };
     paint(sized(element, scene.current, sharpness), scene.current);

@@ -147,7 +147,7 @@ function numbers(context: Context, scene: Scene): void {
       line(context, x, y, x, kTop + run.servers.length * scene.lane - 14);
       context.setLineDash([]);
     }
-    const colour = run.data.finding && at === run.data.steps.length - 1 ? theme.wrong : theme.ink;
+    const colour = run.data.steps[at].wrong || (run.data.finding && at === run.data.steps.length - 1) ? theme.wrong : theme.ink;
     context.fillStyle = colour;
     context.strokeStyle = theme.ground;
     context.lineWidth = 2;

@@ -13,7 +13,7 @@ const offline = ['--disable-quic', '--no-first-run', '--disable-background-netwo
   '--disable-sync', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND'];
 const asRoot = process.getuid?.() === 0 ? ['--no-sandbox'] : [];  // otherwise it does not start
 const browser = spawn(program, ['--headless', '--disable-gpu', '--hide-scrollbars', ...offline, ...asRoot,
-  `--user-data-dir=${profile}`, '--window-size=1400,900', '--remote-debugging-pipe'],
+  `--user-data-dir=${profile}`, '--window-size=1280,800', '--remote-debugging-pipe'],
   { stdio: ['ignore', 'ignore', 'pipe', 'pipe', 'pipe'] });
 let complaints = '', finished = false;
 browser.stderr.on('data', (text) => complaints += text);
@@ -70,6 +70,44 @@ async function testPins() {
   for (const a of pins) assert(pins.every((b) => a.text === b.text || Math.hypot(a.x - b.x, a.y - b.y) >= 19), `pin ${a.text} is hidden`);
 }
 
+// No line of text lies on another one or on the diagram. The first screen of a failure has its rule, story and diagram.
+async function testLayout() {
+  const lines = await value(`(() => {
+    const found = [], texts = document.createTreeWalker(document.querySelector('main'), NodeFilter.SHOW_TEXT);
+    while (texts.nextNode()) {
+      const node = texts.currentNode, range = new Range(), scrolled = node.parentElement.closest('.facts, .file')?.getBoundingClientRect();
+      if (!node.parentElement.closest('header, .steps, .logs caption')) continue;
+      range.selectNode(node);
+      for (const box of range.getClientRects()) {
+        if (!scrolled || (box.top >= scrolled.top && box.bottom <= scrolled.bottom)) found.push({ text: node.data, ...box.toJSON() });
+      }
+    }
+    return found;
+  })()`);
+  const box = (selector) => value(`({ text: '${selector}', ...document.querySelector('${selector}').getBoundingClientRect().toJSON() })`);
+  const diagram = await box('canvas'), all = [...lines, diagram];
+  const shared = (a, b, from, to) => Math.min(a[to], b[to]) - Math.max(a[from], b[from]);
+  all.forEach((a, at) => all.slice(0, at).forEach((b) => {
+    assert(shared(a, b, 'left', 'right') < 2 || shared(a, b, 'top', 'bottom') < 3, `"${a.text}" overlaps "${b.text}"`);
+  }));
+  assert(all.every(({ right }) => right <= 1280), 'nothing is beyond the right edge');
+  if (!await text('.failed')) return;
+  for (const part of [await box('.rule'), await box('.steps'), diagram]) assert(part.bottom <= 800, `${part.text} ends at ${part.bottom}`);
+}
+
+// Only a failure of time has a plot of latencies.
+async function testWrongStep() {
+  await openChanged((data) => {
+    data.timed = false;
+    data.timeline = null;
+    data.steps = [...Array(8).fill({ ...data.steps[0], title: 'Servers 1, 2, 3', text: 'a long step '.repeat(9), tag: 'Needed' }), data.steps.at(-1)];
+    data.steps[3] = { ...data.steps[3], wrong: 'its own log is newer' };
+  });
+  assert.match(await text('.steps .wrong em'), /its own log is newer/);
+  assert.equal(await text('.latency'), undefined);
+  await testLayout();
+}
+
 // The page must be at the event and the time of the step that has failed.
 async function testFailedStep() {
   assert.match(await text('.file .wrong code'), /^step \{/);
@@ -99,6 +137,7 @@ async function testFigure8() {
 }
 
 async function testLatency() {
+  await value(`document.querySelector('.latency').scrollIntoView()`);
   const box = (selector) => value(`document.querySelector('.latency ${selector}').getBoundingClientRect().toJSON()`);
   assert((await box('path.ok')).height > 20, 'an outage stands out');
   const { x, y, width } = await box('rect.stopped');
@@ -150,6 +189,7 @@ async function testRun() {
     return canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.filter((v) => v).length;
   })()`) > 10000, 'the diagram is empty');
 
+  await testLayout();
   assert.match(await text('.checks'), /^Wavetank checked /);
   assert.doesNotMatch(await text('.steps'), /step \{/);
   assert.match(await text('.steps span'), /\.$/);
@@ -177,12 +217,15 @@ async function testRun() {
   await testPlay();
   if (title.includes('leader_crash')) await testLatency();
   if (title.includes('figure_8')) await testLogs();
-  if (await text('.file')) await testNote();
+  if (!await text('.file')) return;
+  await testWrongStep();
+  await testNote();
 }
 
 async function open(path) {
   const { targetId } = await call('Target.createTarget', { url: `file://${resolve(path)}` });
   session = (await call('Target.attachToTarget', { targetId, flatten: true })).sessionId;
+  await call('Emulation.setDeviceMetricsOverride', { width: 1280, height: 800, deviceScaleFactor: 1, mobile: false });
   for (let tries = 0; !(await text('h1').catch(() => null)); ++tries) {  // a call fails while the page is loaded
     assert(tries < 100, 'the page shows nothing');
     await new Promise((done) => setTimeout(done, 100));
@@ -204,7 +247,7 @@ async function openChanged(change) {
 try {
   await open(file);
   const height = await value(`Math.floor(document.querySelector('.card')?.getBoundingClientRect().top ?? innerHeight)`);
-  const area = { captureBeyondViewport: true, clip: { x: 0, y: 0, width: 1400, height, scale: 1 } };
+  const area = { captureBeyondViewport: true, clip: { x: 0, y: 0, width: 1280, height, scale: 1 } };
   if (picture) writeFileSync(picture, Buffer.from((await call('Page.captureScreenshot', area)).data, 'base64'));
   assert.equal(await value('getComputedStyle(document.body).backgroundColor'), 'rgb(251, 251, 249)', 'all pages look alike');
   await (await text('main') ? testRun() : testAllRuns());

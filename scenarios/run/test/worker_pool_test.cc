@@ -22,6 +22,7 @@
 #include "reports/reproduction.h"
 #include "reports/stored/record_format.h"
 #include "scenarios/run/workers/isolated.h"
+#include "sim/record/known_failure.h"
 #include "sim/record/oracles.h"
 #include "sim/record/run_end.h"
 
@@ -200,6 +201,25 @@ TEST(WorkerPool, WhatWasToldBeforeACrashIsKept) {
     const Finding finding = finding_of(std::get<ProcessEnd>(ended.result));
     EXPECT_EQ(finding.oracle, "crash");
     EXPECT_EQ(finding.event, 17U);
+}
+
+TEST(WorkerPool, APanicIsFoundBetweenALongLogAndManyStacks) {
+    const Finding finding = end_of({}, [](RunProgress&) {
+        std::fputs("ERROR: a peer is gone\n", stderr);
+        for (int i = 0; i < 9000; ++i) std::fputs("a line of the log\n", stderr);
+        std::fputs("panic: the real reason\n", stderr);
+        for (int i = 0; i < 9000; ++i) std::fputs("a line of a stack\n", stderr);
+        std::abort();
+    });
+    EXPECT_THAT(finding.message, testing::StartsWith("panic: the real reason (earlier: ERROR: a"));
+}
+
+TEST(WorkerPool, ThePlaceOfACrashIsDemangled) {
+    const Finding finding = finding_of({.kind = ProcessEnd::Kind::Crashed,
+                                        .status = SIGSEGV,
+                                        .place = "_ZN4Raft6appendEi (offset 0x4f)"});
+    EXPECT_THAT(finding.message, testing::EndsWith(" in Raft::append (offset 0x4f)"));
+    EXPECT_TRUE((KnownFailure{"crash", "in _ZN4Raft6appendEi"}.covers("crash", finding.message)));
 }
 
 TEST(WorkerPool, APanicOfRustIsNamedByItsMessage) {

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string_view>
 
+#include "core/base/demangle.h"
 #include "core/base/text.h"
 #include "scenarios/run/workers/worker_process.h"
 #include "sim/record/oracles.h"
@@ -130,7 +131,12 @@ Finding failure_of(const ProcessEnd& end, std::string_view oracle, std::string s
     if (end.output.empty()) return finding;
     const std::string_view line = most_useful_line(end.output);
     const std::string frame = first_own_frame(end.output);
-    finding.message = fmt::format("{}\n{}{}", line, frame.empty() ? "" : frame + "\n", message);
+    // A line of a log may look like an assertion. It stays, because a known failure may name it.
+    const std::string_view panic = line_of_assertion(from_panic(end.output));
+    const std::string headline = panic.empty() || panic == line
+                                     ? std::string(line)
+                                     : fmt::format("{} (earlier: {})", panic, line);
+    finding.message = fmt::format("{}\n{}{}", headline, frame.empty() ? "" : frame + "\n", message);
     const bool is_all = end.output.size() <= line.size() + 1;
     if (!is_all) finding.message += "; its output:\n" + end.output;
     return finding;
@@ -170,7 +176,7 @@ Finding plain_finding_of(const ProcessEnd& end) {
             if (const std::optional<Finding> told = finding_of_adapter(end)) return *told;
             return failure_of(end, kCrashRule, site_of_crash(end),
                               "the worker process ended before its result: " + status +
-                                  (is_named_by_place(end) ? " in " + end.place : ""));
+                                  (is_named_by_place(end) ? " in " + demangled(end.place) : ""));
         case Kind::InvalidResult:
             return failure_of(
                 end, kCrashRule, "invalid result",
@@ -204,6 +210,13 @@ Finding plain_finding_of(const ProcessEnd& end) {
 }
 
 }  // namespace
+
+std::string_view from_panic(std::string_view output) {
+    const std::string_view line =
+        marked_line(output, {"CHECK failed", "what(): ", "Assertion `", "panic: ", "panicked at "});
+    return line.empty() ? line
+                        : output.substr(static_cast<std::size_t>(line.data() - output.data()));
+}
 
 std::string without_reasons_of_adapter(std::string output) {
     for (const std::string_view mark : {kStops, kVoids, kExplains}) {

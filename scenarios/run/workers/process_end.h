@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <variant>
 
 #include "core/base/time.h"
@@ -39,6 +40,8 @@ using Isolated = std::variant<T, ProcessEnd>;
 
 // The finding of a run that ended in this way. Its verdict is Fail or Unknown.
 Finding finding_of(const ProcessEnd& end);
+// The output from the line of the first panic, exception or assertion on; empty if there is none.
+std::string_view from_panic(std::string_view output);
 // Removes the lines that an adapter prints for finding_of, in case its process ends.
 std::string without_reasons_of_adapter(std::string output);
 

@@ -21,6 +21,7 @@
 #include "core/base/bytes.h"
 #include "core/base/text.h"
 #include "scenarios/run/workers/crash_place.h"
+#include "scenarios/run/workers/process_end.h"
 
 namespace wavetank {
 namespace {
@@ -141,10 +142,14 @@ void do_not_block(int descriptor) {
 }  // namespace
 
 void CapturedOutput::append(std::string_view text) {
-    const std::size_t into_head = std::min(text.size(), kHeadBytes - head_.size());
+    const std::size_t into_head =
+        std::min(text.size(), kHeadBytes - std::min(head_.size(), kHeadBytes));
     head_.append(text.substr(0, into_head));
     tail_.append(text.substr(into_head));
     if (tail_.size() > 2 * kTailBytes) {
+        // After a long log, the stacks of many threads would push out the reason of a crash.
+        if (from_panic(head_).empty() && !from_panic(tail_).empty())
+            head_.append("\n...\n").append(from_panic(tail_).substr(0, kTailBytes));
         tail_.erase(0, tail_.size() - kTailBytes);
         cut_ = true;
     }

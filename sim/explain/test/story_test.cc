@@ -117,12 +117,13 @@ TEST(Story, TellsWhatAServerDidWithItsLog) {
     finding.subject.add(ServerId(2));
     EXPECT_EQ(
         told({deed(What::Appends, 1, 4, 6), deed(What::Commits, 2, 3, 5), deed(What::Removes, 3, 6),
-              deed(What::Down, 4), deed(What::Wiped, 4), deed(What::Up, 4)},
+              deed(What::Down, 4), deed(What::Wiped, 4)},
              finding),
         "server 2 appends entries 4 to 6 of term 1\n"
         "server 2 knows that entries 3 to 5 are committed\n"
         "server 2 removes its entries from 6 on\n"
-        "server 2 crashes, loses its disk and starts again\n");
+        "server 2 loses its disk\n"
+        "server 2 crashes\n");
 }
 
 TEST(Story, ServersThatReplaceTheSameEntriesAreOneStep) {
@@ -154,13 +155,13 @@ TEST(Story, TellsTheDiskErrorAndTheCrashOfItsServer) {
     finding.subject.add(ServerId(2));
     finding.subject.add(Term(1));
     std::vector<Moment> moments{vote(What::Votes, 1, 2, 1), deed(What::DiskFails, 1),
-                                deed(What::Down, 2), deed(What::Up, 3)};
+                                deed(What::Down, 2)};
     moments[1].words = "cannot sync its files";
     for (uint32_t i = 3; i < 12; ++i) moments.push_back(vote(What::Votes, i + 1, i, 1));
     const std::string story = told(moments, finding);
     EXPECT_NE(story.find("server 2 votes for server 1 in term 1\n"
                          "server 2 cannot sync its files\n"
-                         "server 2 crashes and starts again in event 3\n"),
+                         "server 2 crashes\n"),
               std::string::npos)
         << story;
 }
@@ -180,31 +181,39 @@ TEST(Story, NamesOnlyFaultsThatCanExplainTheFinding) {
     Moment cut{.kind = What::Fault, .event = 12, .words = "isolate 3", .fault = FaultKind::Network};
     cut.concerned = {ServerId(3)};
     const std::vector<Moment> moments{
-        deed(What::Down, 2), deed(What::Up, 3), deed(What::Leads, 5), clock, elsewhere, cut};
+        deed(What::Down, 2), deed(What::Leads, 5), clock, elsewhere, cut};
     EXPECT_EQ(told(moments, finding),
               "server 2 leads term 1\n"
               "server 2 its clock is changed\n");
     finding.oracle = kVoteTruth;
     EXPECT_EQ(told(moments, finding),
-              "server 2 crashes and starts again in event 3\n"
+              "server 2 crashes\n"
               "server 2 leads term 1\n")
         << "the crash may be the reason for the election";
 }
 
-TEST(Story, TellsTheEndOfPartitionsOnce) {
-    using What = Moment::Kind;
-    Finding finding{.oracle = std::string(kStateMachineSafety), .event = 20};
-    finding.subject.add(ServerId(2));
-    Moment cut{.kind = What::Fault, .event = 12, .words = "isolate 2", .fault = FaultKind::Network};
-    cut.concerned = {ServerId(2)};
-    Moment end = cut;
-    end.concerned.clear();
-    end.words = "end of a partition";
-    end.event = 13;
-    Moment last = end;
-    last.event = 15;
-    EXPECT_EQ(told({cut, end, last}, finding),
-              "network isolate 2; end of a partition in event 15\n");
+// The line of the fault may come before its links or after them.
+TEST(Story, SaysWhichLinksWereCutAndHowLong) {
+    for (const bool line_first : {true, false}) {
+        Moments moments;
+        const TraceEvent line{.kind = TraceKind::Fault,
+                              .words = "deaf 2",
+                              .fault = FaultKind::Network,
+                              .concerned = {ServerId(2)}};
+        moments.on_event(12, Instant());
+        if (line_first) moments.on_event(line);
+        for (const uint32_t from : {1U, 3U})
+            moments.on_link(ServerId(from), ServerId(2), LinkState::Cut);
+        if (!line_first) moments.on_event(line);
+        for (const uint32_t from : {1U, 3U}) {
+            moments.on_event(12 + from, Instant() + seconds(from));
+            moments.on_link(ServerId(from), ServerId(2), LinkState::Open);
+        }
+        const Finding finding{
+            .oracle = std::string(kStateMachineSafety), .event = 20, .subject = {{ServerId(2)}}};
+        EXPECT_EQ(told(rows_of(steps_of(moments.all(), &finding))),
+                  "network cuts the links from servers 1, 3 to server 2 for 3 s\n");
+    }
 }
 
 TEST(Story, EndsWithTheMessageThatArrivedThen) {
@@ -245,10 +254,8 @@ TEST(Story, TellsWhichOldMessagesOfALibraryCame) {
     const std::vector<StoryStep> steps = steps_of(course, &finding);
     ASSERT_EQ(steps.size(), 1U);
     EXPECT_EQ(steps[0].fact.who, "server 3");
-    EXPECT_EQ(
-        steps[0].fact.what,
-        "receives from server 1: a message of 2.1 s ago, sent in term 6, after 1 more of that "
-        "term");
+    EXPECT_EQ(steps[0].fact.what,
+              "receives from server 1: a message (sent 2.15 s earlier, in term 6)");
     EXPECT_EQ(steps[0].fact.event, 46U);
     course.messages.on_term(47, ServerId(3), Term(6));
     sent_and_came(21, 6, 48);
@@ -290,16 +297,8 @@ TEST(Story, TellsWhoWaitsSinceWhen) {
     }
     Finding finding{.oracle = "liveness", .event = 30};
     finding.subject.add(ClientId(8));
-    std::string text;
-    for (const StoryStep& step : steps_of(course, &finding)) {
-        text += fmt::format("{}: {} {}\n", step.fact.event, step.fact.who, step.fact.what);
-    }
-    EXPECT_NE(text.find("10: client 8 asks server 2:"), std::string::npos) << text;
-    EXPECT_NE(text.find(" (5 times, until event 18)"), std::string::npos) << text;
-    EXPECT_NE(text.find("11: server 2 answers client 8: the session has expired (5 times, until "
-                        "event 19)"),
-              std::string::npos)
-        << text;
+    EXPECT_THAT(told(rows_of(steps_of(course, &finding))),
+                ContainsRegex("client 8 asks server 2 5 times in .*; answer: the session has exp"));
 }
 
 // The number of the first event with these words in its trace; zero if there is none.
@@ -316,12 +315,11 @@ uint64_t event_with(const Setup& setup, const std::string& words) {
     return search.found;
 }
 
-TEST(Story, EndsWithTheStateTheInputAndWhatTheServerDid) {
+TEST(Story, EndsWithTheInputAndWhatTheServerDid) {
     const wavetank::Setup setup = setup_with_a_crash();
     const std::string story = told(story_of(setup, 1, {.event = event_with(setup, "BECOMES")}));
-    EXPECT_THAT(story, ContainsRegex("is candidate in term 1; last index 0, commit 0, members "
-                                     "\\{1,2,3.*receives from server .: a vote in term 1.*then "
-                                     "BECOMES LEADER of term 1; writes"));
+    EXPECT_THAT(story, ContainsRegex("receives from server .: a vote in term 1.*as candidate in "
+                                     "term 1, BECOMES LEADER of term 1; writes"));
 }
 
 TEST(Story, TellsWhichMessageALateReplyAnswers) {
@@ -329,7 +327,7 @@ TEST(Story, TellsWhichMessageALateReplyAnswers) {
     const uint64_t event = event_with(setup, ": RequestVoteReply term 1: granted");
     EXPECT_THAT(told(story_of(setup, 1, {.event = event})),
                 ContainsRegex("receives from server .: RequestVote in term 1.*learns that its last "
-                              "write is on its disk.*then sends to .: RequestVoteReply"));
+                              "write is on its disk.*, sends to .: RequestVoteReply"));
 }
 
 TEST(Story, TellsAllFaultsOfOneEventTogether) {
@@ -432,10 +430,8 @@ TEST(Story, OfALibraryBeginsWithTheCallThatWaitedForItsDisk) {
     for (const StoryStep& step : steps_of(moments.all(), &finding)) {
         text += fmt::format("{}: {}\n", step.fact.event, step.fact.what);
     }
-    EXPECT_THAT(text, ContainsRegex("5: is follower in term 7.* members .2.\n"
-                                    "5: receives a snapshot, which came in event 4\n.*"
-                                    "9: waits for its disk, and loads a snapshot up to entry 13; "
-                                    "logs \"x\"; goes from term 7 to term 6\n"));
+    EXPECT_THAT(text, ContainsRegex("receives a snapshot\n.*9: as follower in term 7, loads a "
+                                    "snapshot up to entry 13; goes from term 7 to term 6\n"));
 }
 
 TEST(Story, OfALibraryNamesItsThreadsAndWhereOneWasOvertaken) {
@@ -497,6 +493,32 @@ TEST(Story, PutsANeededFaultWithoutALineAtItsOwnTime) {
     moments.on_event(2, Instant{200});
     moments.on_event(TraceEvent{.number = 2, .at = Instant{200}, .kind = TraceKind::Fault});
     EXPECT_EQ(steps_of(moments.all(), &finding).at(0).fact.event, 1U);
+}
+
+TEST(Story, ANeededFaultKeepsItsWords) {
+    Finding finding{.oracle = std::string(kAnswers), .event = 3};
+    finding.proved = {{{.words = "crash a follower", .at = Instant{100}}}, true};
+    Moments moments;
+    moments.on_event(1, Instant{100});
+    moments.on_event(TraceEvent{
+        .number = 1, .at = Instant{100}, .kind = TraceKind::Fault, .concerned = {ServerId(2)}});
+    moments.on_event(2, Instant{200});
+    moments.on_crash(ServerId(2));
+    moments.on_library_loss(ServerId(2), "writes to 'vote'");
+    EXPECT_THAT(told(rows_of(steps_of(moments.all(), &finding))),
+                ContainsRegex("server 2 needed: crashes, which loses writes to 'vote'"));
+}
+
+TEST(Story, OfManyNeededFaultsKeepsEightSteps) {
+    Finding finding{.oracle = std::string(kAnswers), .event = 30};
+    Moments moments;
+    for (int64_t event = 1; event <= 20; ++event) {
+        const Instant at{event * 100};
+        finding.proved.needed.push_back({.words = "slow a disk down", .at = at});
+        moments.on_event(TraceEvent{
+            .number = static_cast<uint64_t>(event), .at = at, .kind = TraceKind::Step});
+    }
+    EXPECT_EQ(steps_of(moments.all(), &finding).size(), kStoryMax);
 }
 
 TEST(Story, SaysWhichPartOfAStateDiffers) {

@@ -29,42 +29,33 @@ void print_paragraph(const Program& program, const std::string& text) {
         program.out << std::exchange(indent, "  ") << line << "\n";
 }
 
-// The story above has a line for each fault that is proved to be needed.
-void print_faults(const Program& program, const Needs& needs) {
+// The story marks these faults, too, as far as it has room.
+void print_faults(const Program& program, const Needs& needs, bool has_recovery_faults) {
     const std::size_t all = needs.faults_tried;
     const std::size_t enough = needs.faults.size();
     const char* of_steps = needs.needs_random_faults ? " of its steps" : "";
     if (enough == 0) {
-        program.out << fmt::format("it fails without the {}{}, too\n",
-                                   all == 1 ? "fault" : fmt::format("{} faults", all), of_steps);
+        program.out << fmt::format("it fails without the {}{}{}, too\n",
+                                   all == 1 ? "fault" : fmt::format("{} faults", all), of_steps,
+                                   has_recovery_faults ? " before the recovery" : "");
         return;
     }
     const std::string count = (enough == all ? counted(all, "fault", "faults")
                                              : fmt::format("{} of {} faults", enough, all)) +
                               of_steps;
-    if (!needs.faults_are_complete) {
-        program.out << fmt::format(
-            "{} {} enough for it; the time was over before fewer were tried:\n", count,
-            enough == 1 ? "is" : "are");
-        for (const auto& fault : std::span(needs.faults).first(std::min(enough, kNeedsMax)))
-            program.out << fmt::format("  - {}, {}\n", fault.text, fault.place);
-        if (enough > kNeedsMax) program.out << fmt::format("  and {} more\n", enough - kNeedsMax);
-        return;
+    program.out << fmt::format("it needs {}{}:\n", count,
+                               needs.faults_are_complete ? "" : ", or fewer (the time was over)");
+    for (const auto& fault : std::span(needs.faults).first(std::min(enough, kNeedsMax))) {
+        const std::string instead = fault.instead.size() == 1 ? "; or else " + fault.instead[0]
+                                    : fault.instead.empty()   ? ""
+                                                              : "; or else other faults";
+        program.out << fmt::format("  - {}, {}{}\n", fault.text, fault.place, instead);
     }
-    std::vector<Needs::Fault> replaceable = needs.faults;
-    std::erase_if(replaceable, [](const Needs::Fault& fault) { return fault.instead.empty(); });
-    std::string text = fmt::format("it needs {}, shown above", count);
-    if (replaceable.size() == 1 && replaceable[0].instead.size() == 1) {
-        text += fmt::format("\nin place of the fault {}, this does too: {}", replaceable[0].place,
-                            replaceable[0].instead[0]);
-    } else if (!replaceable.empty()) {
-        text += fmt::format("; other faults can replace {} of them", replaceable.size());
-    }
-    for (const std::string_view line : lines_of(text)) print_paragraph(program, std::string(line));
+    if (enough > kNeedsMax) program.out << fmt::format("  and {} more\n", enough - kNeedsMax);
 }
 
-void print_needs(const Program& program, const Needs& needs) {
-    if (needs.faults_tried > 0) print_faults(program, needs);
+void print_needs(const Program& program, const Needs& needs, bool has_recovery_faults) {
+    if (needs.faults_tried > 0) print_faults(program, needs, has_recovery_faults);
     if (needs.no_random_faults) program.out << "it fails without random faults, too\n";
     if (needs.needs_random_faults && needs.faults_tried > 0)
         program.out << "it needs random faults\n";
@@ -145,13 +136,14 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
     const bool is_page = &format == &formats()[0];
     const Needs needs =
         is_page ? needs_of(runner, setup, record, shown_trials(program, kWhatIfTime)) : Needs();
-    if (runner.signal() != 0) return kExitSignal + runner.signal();
-    const Session session = session_of(runner, scenario.value(), setup,
-                                       with_proved_faults(runner, run, record, needs.proved));
-    if (record.verdict == Verdict::Unknown && !has_digest(record)) {
+    const bool is_stopped = runner.signal() != 0;
+    const Session session =
+        session_of(runner, scenario.value(), setup,
+                   is_stopped ? record : with_proved_faults(runner, run, record, needs.proved));
+    if (is_stopped || (record.verdict == Verdict::Unknown && !has_digest(record))) {
         program.out << result_text(
             session, {.colour = program.out_has_colour, .columns = text_columns(program)});
-        return kExitUnknown;
+        return is_stopped ? kExitSignal + runner.signal() : kExitUnknown;
     }
 
     const char* usual = is_page && record.verdict == Verdict::Pass ? "run.html" : format.file;
@@ -170,7 +162,7 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
                                          .is_explained = true,
                                          .columns = text_columns(program)})
                 << fmt::format("{} {}\n", file, format.use);
-    print_needs(program, needs);
+    print_needs(program, needs, setup.liveness.bare_majority_first);
     return kExitPassed;
 }
 
