@@ -31,10 +31,11 @@ std::string words_of_fault(const Teller& teller, const Moment& m, bool of_severa
     const bool has_name = m.fault == FaultKind::Network && !m.server &&
                           (!course.recovery || m.event < course.recovery);
     std::string words;
-    if (has_name) {
-        const auto cuts = course.cuts.find(m.event);
-        words = cuts == course.cuts.end() ? course.words_of_links_in(m.event)
-                                          : words_of_links(cuts->second);
+    const auto& links = lasts ? course.cuts : course.link_changes;
+    if (has_name && links.contains(m.event)) {
+        LinkStates cut = links.at(m.event);
+        std::erase_if(cut, [](const auto& link) { return link.second == LinkState::Open; });
+        words = words_of_links(std::move(cut));
     }
     if (words.empty()) words = (of_several ? "each " : "") + m.words;
     if (m.ended == 0) return words;
@@ -115,10 +116,13 @@ const TraceEvent* line_of(const Course& course, const ProvedFaults::Fault& fault
     return line->kind == TraceKind::Step && has_effect ? &line[1] : &*line;
 }
 
-// What a line has brought about. A crash may wait for the next event of its server.
-const Moment* effect_of(const Teller& teller, const TraceEvent& line) {
+// What a fault has brought about. A crash may wait for the next event of its server. A random one
+// has no line of its own then, so only its words name the server.
+const Moment* effect_of(const Teller& teller, const TraceEvent& line, const std::string& words) {
     for (const Moment& m : teller.course().moments) {
         if (!is_fault(m) || m.event < line.number || m.event > teller.end()) continue;
+        if (m.kind == Kind::Down && (words + " ").starts_with(phrase("crash server {} ", m.server)))
+            return &m;
         const bool is_target = line.server ? m.server == line.server
                                            : std::ranges::count(line.concerned, m.server) > 0;
         const bool is_crash = m.kind == Kind::Down && line.fault == FaultKind::Process;
@@ -178,7 +182,7 @@ void tell_needed_faults(Teller& teller, const ProvedFaults& proved) {
     for (const ProvedFaults::Fault& fault : proved.needed) {
         const TraceEvent* line = line_of(teller.course(), fault);
         if (line == nullptr) continue;
-        const Moment* m = effect_of(teller, *line);
+        const Moment* m = effect_of(teller, *line, fault.words);
         const bool loses_data = m != nullptr && m->kind == Kind::Down && !m->words.empty();
         StoryStep& step =
             m != nullptr ? tell_fault(teller, loses_data ? Teller::Main : Teller::Needed, *m)

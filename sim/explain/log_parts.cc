@@ -283,7 +283,10 @@ void tell_snapshots(Teller& teller) {
         if (loaded.empty() || (!crashes.empty() && crashes.back()->event > loaded.back()->event)) {
             continue;
         }
-        teller.choose(Teller::Main, {loaded.back()}, words_of(*loaded.back()));
+        const bool at_start = !crashes.empty() && crashes.back()->ended == loaded.back()->event;
+        teller.choose(server == teller.subject().servers.front() ? Teller::Main : Teller::Detail,
+                      {loaded.back()},
+                      (at_start ? "starts again, and " : "") + words_of(*loaded.back()));
     }
 }
 

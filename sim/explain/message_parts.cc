@@ -261,20 +261,23 @@ void tell_claim_of_entry(Teller& teller) {
     const Teller::Found appends = teller.find(Moment::Kind::Appends, has_index);
     if (appends.empty()) return;
     const Moment& made = **std::ranges::max_element(appends, {}, &Moment::term);
+    const auto names_it = [&](const Said& said) {
+        return said.words.find(phrase(":{} ", index)) != std::string::npos ||
+               said.words.find(phrase(":{}}}", index)) != std::string::npos;
+    };
     std::set<std::string> of_leader;  // these kinds are no answers
     for (const Said& said : teller.course().messages.all()) {
-        if (said.from.server == made.server && said.first >= made.event)
-            of_leader.insert(kind_of(said));
-        if (of_leader.contains(kind_of(said))) continue;
-        if (said.to.server != made.server || said.first < made.event || said.term != made.term)
-            continue;
-        const std::size_t at = said.words.find(phrase(":{}", index));
-        const auto is_its = [&](const Moment* m) {
+        if (said.first < made.event || !names_it(said)) continue;
+        if (said.from.server == made.server) of_leader.insert(kind_of(said));
+        const auto has_it = [&](const Moment* m) {
             return m->server == said.from.server && m->term == made.term;
         };
-        if (at == std::string::npos || std::ranges::any_of(appends, is_its)) continue;
-        const std::string rest = said.words.substr(at + phrase(":{}", index).size(), 1);
-        if (rest != " " && rest != "}") continue;
+        if (said.to.server != made.server || said.term != made.term) continue;
+        const auto covers_it = [&](const Moment& m) {
+            return m.server == said.from.server && m.to >= index;
+        };
+        if (!teller.find(Moment::Kind::Loads, covers_it).empty()) continue;
+        if (of_leader.contains(kind_of(said)) || std::ranges::any_of(appends, has_it)) continue;
         teller.choose(Teller::Cause,
                       {words_of(said.from),
                        phrase("lacks entry {} of term {}, and sends {}: {}", index, made.term,
@@ -295,7 +298,7 @@ void tell_irregularities(Teller& teller) {
                 return each.subject.servers.front() == server && each.event <= teller.end();
             });
         if (back != course.steps_back.rend())
-            teller.choose(Teller::Main, *back, {back->event, server});
+            teller.choose(Teller::Fault, *back, {back->event, server});
     }
     if (named.empty()) return;
     std::map<uint64_t, const Said*, std::greater<>> arrivals;

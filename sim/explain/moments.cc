@@ -522,7 +522,9 @@ void Moments::on_event(const TraceEvent& event) {
 void Moments::note_fault(const TraceEvent& line) {
     if (line.topic == TraceTopic::Recovery) course_.recovery = event_;
     if (line.fault == FaultKind::Request || line.fault == FaultKind::Process) return;
-    if (line.topic == TraceTopic::NoTarget) return;
+    // A line of the network without servers is the end of a fault.
+    const bool heals = line.fault == FaultKind::Network && !line.server && line.concerned.empty();
+    if (line.topic == TraceTopic::NoTarget || heals) return;
     Moment fault{.kind = Moment::Kind::Fault,
                  .server = line.server,
                  .words = line.words,

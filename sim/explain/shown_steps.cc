@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/observe/findings.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -60,6 +61,8 @@ StoryStep step_of(const Finding& finding) {
         step.places[0].server = server;
         step.fact.who = phrase("server {}", server);
     }
+    // The facts of a wait only say where the servers are.
+    if (kind_of(finding.oracle) == RuleKind::Liveness) return step;
     for (const Fact& fact : finding.facts) {
         if (fact.event != finding.event || fact.subject.servers.empty()) continue;
         step.fact = fact;

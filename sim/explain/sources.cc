@@ -40,7 +40,7 @@ void tell_last_heard(Teller& teller, ServerId server, ServerId from) {
 
 void tell_last_changes(Teller& teller, RuleTopic topic) {
     const Subject& subject = teller.subject();
-    if (subject.servers.empty()) return;
+    if (subject.servers.empty() || teller.size() > 4) return;
     const ServerId server = subject.servers.front();
     const bool is_named[] = {!subject.terms.empty(), !subject.indexes.empty(),
                              !subject.indexes.empty(), topic == RuleTopic::Members};

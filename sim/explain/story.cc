@@ -132,13 +132,30 @@ bool tell_special_story(Teller& teller, const Finding& finding, bool of_applicat
 
 // The event of the death is in no course, so the finding has its lines.
 void tell_death(Teller& teller, const Finding& finding) {
-    if (!finding.subject.servers.empty())
-        tell_position(teller, Teller::Cause, finding.subject.servers.front());
+    bool has_message = false;
     for (const Fact& fact : finding.facts) {
         if (fact.event <= teller.end()) continue;
         const bool is_message = fact.subject.servers.size() > 1;
         teller.choose(is_message ? Teller::Cause : Teller::Main, fact, {fact.event, {}});
+        has_message |= is_message;
     }
+    if (finding.subject.servers.empty()) return;
+    const ServerId server = finding.subject.servers.front();
+    tell_position(teller, Teller::Cause, server);
+    tell_snapshots(teller);
+    const Said* came = nullptr;
+    const Said* sent = nullptr;
+    for (const Said& said : teller.course().messages.all()) {
+        if (said.from.server == server && said.to.server) sent = &said;
+        const bool is_later = said.last_came > (came == nullptr ? 0 : came->last_came);
+        if (said.from.server && said.to.server == server && is_later) came = &said;
+    }
+    if (has_message || came == nullptr) return;
+    teller.choose_sent(Teller::Main, *came);
+    if (sent != nullptr) teller.choose_sent(Teller::Detail, *sent);
+    const auto logged = teller.course().last_logged.find(server);
+    if (logged != teller.course().last_logged.end() && logged->second.event >= came->last_came)
+        teller.choose(Teller::Main, logged->second, {logged->second.event, server});
 }
 
 void tell_usual_story(Teller& teller, const Finding& finding) {
@@ -157,13 +174,13 @@ void tell_usual_story(Teller& teller, const Finding& finding) {
     if (dies || topic == RuleTopic::Reads || topic == RuleTopic::Snapshots)
         tell_rare_messages(teller);
     const bool old_messages = !is_stuck && tell_old_messages(teller);
-    if (topic != RuleTopic::Run && !is_stuck) tell_open_requests(teller);
+    if (topic != RuleTopic::Run && !is_stuck && !dies) tell_open_requests(teller);
     for (const auto part : chain_of(topic).parts) part(teller);
     if (topic == RuleTopic::Commands) tell_client(teller);
     const bool waits = is_stuck || (kind == RuleKind::Liveness && !dies) ||
                        (oracle == kTimelineRule && !tell_last_news(teller));
     if (waits) tell_faults_in_force(teller);
-    waits ? tell_what_is_stuck(teller) : tell_irregularities(teller);
+    waits ? tell_what_is_stuck(teller, oracle != kTimelineRule) : tell_irregularities(teller);
     if (is_stuck || dies || topic == RuleTopic::Members) tell_administration(teller, is_stuck);
     if (is_stuck) return;
     tell_last_changes(teller, topic);
@@ -206,7 +223,7 @@ std::vector<Fact> rows_of(const std::vector<StoryStep>& steps) {
     std::vector<Fact> rows;
     for (const StoryStep& step : steps) {
         Fact& row = rows.emplace_back(step.fact);
-        if (step.is_needed) row.what.insert(0, "needed: ");
+        if (step.is_needed) row.what.insert(0, "needed fault: ");
         for (const ServerEvent& place : step.places) {
             if (place.server && std::ranges::count(row.subject.servers, place.server) == 0)
                 row.subject.add(place.server);

@@ -113,26 +113,28 @@ void tell_sequel(Teller& teller, const Said& request) {
     const std::set<std::string> rare = rare_kinds(course);
     const Said* last = &request;
     for (int told = 0; told < 3 && last->came > 0; ++told) {
-        const auto next = std::ranges::find_if(all, [&](const Said& said) {
-            return said.from == last->to && said.first >= last->first_came &&
-                   rare.contains(kind_of(said));
-        });
-        const auto back = std::ranges::find_if(all, [&](const Said& said) {
-            return said.from == last->to && said.to == last->from && said.first >= last->first_came;
-        });
-        const uint64_t event = std::min(next == all.end() ? teller.end() : next->first,
-                                        back == all.end() ? teller.end() : back->first);
+        const auto follows = [&](const Said& said) {
+            return said.from == last->to && said.first >= last->first_came;
+        };
+        const auto back = std::ranges::find_if(
+            all, [&](const Said& said) { return follows(said) && said.to == last->from; });
+        const uint64_t event = back == all.end() ? teller.end() : back->first;
         if (told > 0 &&
             course.at(event) - course.at(last->first_came) > course.election_timeout / 2) {
-            teller.choose(Teller::Cause,
-                          {words_of(last->to),
-                           phrase("receives that, and sends no answer for {}",
-                                  course.time_between(last->first_came, event)),
-                           last->first_came},
+            const std::string what =
+                phrase("receives that, and sends {} nothing for {}", words_of(last->from),
+                       course.time_between(last->first_came, event));
+            teller.choose(Teller::Cause, {words_of(last->to), what, last->first_came},
                           {last->first_came, last->to.server});
             return;
         }
+        auto next = std::ranges::find_if(
+            all, [&](const Said& said) { return follows(said) && rare.contains(kind_of(said)); });
         if (next == all.end()) return;
+        // Of a message to several servers, the copy for a third one says more.
+        if (next->to == last->from && next + 1 != all.end() && next[1].from == next->from &&
+            next[1].words == next->words)
+            ++next;
         last = &*next;
         teller.choose_sent(Teller::Cause, *last);
     }
@@ -154,13 +156,13 @@ void tell_request(Teller& teller, Teller::Weight weight, const Said& last, uint6
     }
     const std::string times =
         asked.sent == 1 ? ""
-                        : phrase(" {} times in {}", asked.sent,
+                        : phrase(" ({} times in {})", asked.sent,
                                  teller.course().time_between(asked.first, asked.last->last));
     const std::string result = answer == nullptr ? "no answer" : "answer: " + answer->words;
     teller.choose(
         weight,
         {words_of(last.from),
-         phrase("asks {}{}: {}; {}", words_of(last.to), times, last.words, result), asked.first},
+         phrase("asks {}: {}{}; {}", words_of(last.to), last.words, times, result), asked.first},
         {asked.first, last.to.server});
 }
 
@@ -214,14 +216,14 @@ std::string words_of_silence(const Teller& teller, ServerId server, const ShownS
     }
     if (voters * 2 > state.members.voters().size() || (!some.empty() && state.role != Role::Leader))
         return "";
-    return phrase("; has heard {}{} for {}", some.empty() ? "no server" : "only", some,
+    return phrase("; has heard {}{} for {}", some.empty() ? "no server" : "only the servers", some,
                   teller.course().time_between(since, teller.end()));
 }
 
 void tell_logged(Teller& teller, ServerId server, uint64_t since) {
     const auto logged = teller.course().last_logged.find(server);
     if (logged != teller.course().last_logged.end() && logged->second.event >= since)
-        teller.choose(Teller::Main, logged->second, {logged->second.event, server});
+        teller.choose(Teller::Detail, logged->second, {logged->second.event, server});
 }
 
 // Only the answer of a leader says why a request is not carried out.
@@ -250,7 +252,7 @@ ServerId best_candidate(const Teller& teller, const std::vector<Repeats>& all) {
 }
 
 // Of those that `one` sends to, a server that no fault keeps from answering is of most interest:
-// first one that sends little back, and then one that the finding names.
+// first one that sends little back, then one that the finding names, then the one furthest behind.
 ServerId peer_of_interest(const Teller& teller, const std::vector<Repeats>& all, ServerId one) {
     std::map<ServerId, std::pair<uint64_t, uint64_t>> arrived;  // there, and back
     for (const Repeats& each : all) {
@@ -260,15 +262,34 @@ ServerId peer_of_interest(const Teller& teller, const std::vector<Repeats>& all,
     const std::vector<ServerId>& named = teller.subject().servers;
     for (const ServerId server : named) arrived.try_emplace(server);
     arrived.erase(one);
-    const bool is_calm =
-        begin_of_counts(teller) == teller.course().recovery && teller.course().cuts.empty();
+    const Course& course = teller.course();
     const auto interest = [&](const auto& each) {
         const auto [there, back] = each.second;
-        const auto place = std::ranges::find(named, each.first);
-        return std::tuple(there > 0 || is_calm, there > 0 && back * 2 < there, named.end() - place,
-                          there);
+        const auto is_its_fault = [&](const Moment& m) {
+            return m.ended == Moment::kInForce && m.server == each.first;
+        };
+        const auto parts_them = [&](const auto& cut) {
+            return cut.second.contains({one, each.first}) || cut.second.contains({each.first, one});
+        };
+        const bool works = std::ranges::none_of(course.cuts, parts_them) &&
+                           std::ranges::none_of(course.moments, is_its_fault);
+        const auto state = course.inputs.states().find(each.first);
+        const uint64_t last =
+            state == course.inputs.states().end() ? 0 : state->second.last.value();
+        return std::tuple(works, there > 0 && back * 2 < there,
+                          named.end() - std::ranges::find(named, each.first), UINT64_MAX - last);
     };
     return arrived.empty() ? ServerId() : std::ranges::max_element(arrived, {}, interest)->first;
+}
+
+bool keeps_up(const Teller& teller, ServerId follower, ServerId leader) {
+    const auto& states = teller.course().inputs.states();
+    if (!states.contains(follower)) return !follower;
+    const auto is_recent = [follower, lately = begin_of_last_third(teller)](const Moment& m) {
+        return m.server == follower && m.event >= lately;
+    };
+    return states.at(follower).commit >= states.at(leader).last ||
+           !teller.find(Moment::Kind::Commits, is_recent).empty();
 }
 
 // The last admin request, if the recovery still makes it near the end; otherwise null.
@@ -292,9 +313,11 @@ void tell_position(Teller& teller, Teller::Weight weight, ServerId server) {
         if (state.applied < state.commit) words += phrase(", applied up to {}", state.applied);
     }
     const auto differs = [&](const auto& other) { return other.second.members != state.members; };
-    if (!state.only_applied &&
-        (std::ranges::any_of(states, differs) || !state.members.is_voter(server) ||
-         state.members.voters().size() < states.size()))
+    if (state.members.all().empty() && std::ranges::any_of(states, differs))
+        words += ", and knows no members";
+    else if (!state.only_applied && !state.members.all().empty() &&
+             (std::ranges::any_of(states, differs) || !state.members.is_voter(server) ||
+              state.members.voters().size() < states.size()))
         words += phrase(", {} the voters {}", state.members.is_voter(server) ? "with" : "not among",
                         state.members.to_string());
     words += words_of_silence(teller, server, state);
@@ -314,19 +337,22 @@ void tell_position(Teller& teller, Teller::Weight weight, ServerId server) {
 
 // The finding's first server is the one that waits. If the operator waits, who is client zero, the
 // servers only exchange heartbeats.
-void tell_what_is_stuck(Teller& teller) {
+void tell_what_is_stuck(Teller& teller, bool is_stuck) {
     const Subject& subject = teller.subject();
     const std::vector<Repeats> all = repeats_in(teller);
     const std::vector<ServerId> leaders = leaders_at_end(teller, all);
     const ServerId leader = leaders.empty() ? ServerId() : leaders.front();
-    for (const ClientId client : subject.clients) tell_unserved_client(teller, client, leader);
+    const auto& states = teller.course().inputs.states();
+    const ServerId asked = leader || states.empty() ? leader : states.begin()->first;
+    for (const ClientId client : subject.clients) tell_unserved_client(teller, client, asked);
     if (std::ranges::count(subject.clients, ClientId()) > 0) return;
     // An old leader is less usual than a new one.
     const ServerId active = leader ? leaders.back() : best_candidate(teller, all);
     const ServerId other = peer_of_interest(teller, all, active);
+    if (!is_stuck && leaders.size() == 1 && keeps_up(teller, other, leader)) return;
     const Said* admin = stuck_admin_request(teller);
     if (admin == nullptr || !subject.clients.empty()) tell_exchange(teller, all, active, other);
-    for (const auto& [server, state] : teller.course().inputs.states()) {
+    for (const auto& [server, state] : states) {
         if (!leader || server == leader) tell_position(teller, Teller::Main, server);
     }
     tell_logged(teller, other, begin_of_last_third(teller));
@@ -359,8 +385,10 @@ void tell_administration(Teller& teller, bool waits) {
         told = last->words;
     }
     const std::vector<Transition>& all = course.inputs.transitions();
+    const std::vector<ServerId>& named = teller.subject().servers;
     const auto change = std::find_if(all.rbegin(), all.rend(), [&](const Transition& t) {
-        return !t.restart && t.before.members != t.after.members && teller.names(t.server);
+        const bool is_named = named.empty() ? teller.names(t.server) : t.server == named.front();
+        return !t.restart && t.before.members != t.after.members && is_named;
     });
     if (change == all.rend() || change->before.members.all().empty()) return;
     teller.choose(Teller::Detail,

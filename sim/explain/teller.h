@@ -130,7 +130,8 @@ void tell_lost_data(Teller& teller);
 void tell_needed_faults(Teller& teller, const ProvedFaults& proved);
 
 // The requests and messages that do not get on, and where the servers concerned have stopped.
-void tell_what_is_stuck(Teller& teller);
+// Unless something `is_stuck` for sure, this tells nothing of a leader whose followers keep up.
+void tell_what_is_stuck(Teller& teller, bool is_stuck);
 // The last admin requests that were not refused, and the last change of the voters. If the run
 // `waits` for a request, only that one, and how far it has come.
 void tell_administration(Teller& teller, bool waits);

@@ -22,7 +22,7 @@ function operations(run: Run): Operation[][] {
 
 export function clientsHeight(run: Run): number {
   const rows = Math.min(kRowsMax, Math.max(0, ...operations(run).map((column) => column.length)));
-  return rows && rows * kRow + 16;
+  return rows && Math.max(2, rows) * kRow + 16;
 }
 
 // Commands that were answered, and for which this server has committed something else.

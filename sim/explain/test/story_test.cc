@@ -115,15 +115,14 @@ TEST(Story, TellsWhatAServerDidWithItsLog) {
     using What = Moment::Kind;
     Finding finding{.event = 20};
     finding.subject.add(ServerId(2));
-    EXPECT_EQ(
-        told({deed(What::Appends, 1, 4, 6), deed(What::Commits, 2, 3, 5), deed(What::Removes, 3, 6),
-              deed(What::Down, 4), deed(What::Wiped, 4)},
-             finding),
-        "server 2 appends entries 4 to 6 of term 1\n"
-        "server 2 knows that entries 3 to 5 are committed\n"
-        "server 2 removes its entries from 6 on\n"
-        "server 2 loses its disk\n"
-        "server 2 crashes\n");
+    EXPECT_EQ(told({deed(What::Appends, 1, 4, 6), deed(What::Commits, 2, 3, 5),
+                    deed(What::Removes, 3, 6), deed(What::Down, 4), deed(What::Wiped, 4)},
+                   finding),
+              "server 2 appends entries 4 to 6 of term 1\n"
+              "server 2 knows that entries 3 to 5 are committed\n"
+              "server 2 removes its entries from 6 on\n"
+              "server 2 loses its disk\n"
+              "server 2 crashes\n");
 }
 
 TEST(Story, ServersThatReplaceTheSameEntriesAreOneStep) {
@@ -180,8 +179,8 @@ TEST(Story, NamesOnlyFaultsThatCanExplainTheFinding) {
     elsewhere.server = ServerId(3);
     Moment cut{.kind = What::Fault, .event = 12, .words = "isolate 3", .fault = FaultKind::Network};
     cut.concerned = {ServerId(3)};
-    const std::vector<Moment> moments{
-        deed(What::Down, 2), deed(What::Leads, 5), clock, elsewhere, cut};
+    const std::vector<Moment> moments{deed(What::Down, 2), deed(What::Leads, 5), clock, elsewhere,
+                                      cut};
     EXPECT_EQ(told(moments, finding),
               "server 2 leads term 1\n"
               "server 2 its clock is changed\n");
@@ -297,8 +296,9 @@ TEST(Story, TellsWhoWaitsSinceWhen) {
     }
     Finding finding{.oracle = "liveness", .event = 30};
     finding.subject.add(ClientId(8));
-    EXPECT_THAT(told(rows_of(steps_of(course, &finding))),
-                ContainsRegex("client 8 asks server 2 5 times in .*; answer: the session has exp"));
+    EXPECT_THAT(
+        told(rows_of(steps_of(course, &finding))),
+        ContainsRegex("client 8 asks server 2: .*5 times in .*; answer: the session has exp"));
 }
 
 // The number of the first event with these words in its trace; zero if there is none.
@@ -506,7 +506,7 @@ TEST(Story, ANeededFaultKeepsItsWords) {
     moments.on_crash(ServerId(2));
     moments.on_library_loss(ServerId(2), "writes to 'vote'");
     EXPECT_THAT(told(rows_of(steps_of(moments.all(), &finding))),
-                ContainsRegex("server 2 needed: crashes, which loses writes to 'vote'"));
+                ContainsRegex("server 2 needed fault: crashes, which loses writes to 'vote'"));
 }
 
 TEST(Story, OfManyNeededFaultsKeepsEightSteps) {
@@ -515,8 +515,8 @@ TEST(Story, OfManyNeededFaultsKeepsEightSteps) {
     for (int64_t event = 1; event <= 20; ++event) {
         const Instant at{event * 100};
         finding.proved.needed.push_back({.words = "slow a disk down", .at = at});
-        moments.on_event(TraceEvent{
-            .number = static_cast<uint64_t>(event), .at = at, .kind = TraceKind::Step});
+        moments.on_event(
+            TraceEvent{.number = static_cast<uint64_t>(event), .at = at, .kind = TraceKind::Step});
     }
     EXPECT_EQ(steps_of(moments.all(), &finding).size(), kStoryMax);
 }

@@ -32,18 +32,17 @@ class LibraryStory : public testing::Test {
                            .server = ServerId(server),
                            .peer = ServerId(after_message_of),
                            .words = "gets something"});
-        moments_.on_library_step(
-            {.server = ServerId(server),
-             .role = state.role,
-             .current_term = Term(state.term),
-             .vote = ServerId(state.vote),
-             .first_index = LogIndex(1),
-             .last_index = LogIndex(state.log.size()),
-             .last_applied = LogIndex(state.applied),
-             .voters = voters_,
-             .entry = [&](LogIndex index) {
-                 return LibraryEntry{Term(state.log.at(index.value() - 1))};
-             }});
+        moments_.on_library_step({.server = ServerId(server),
+                                  .role = state.role,
+                                  .current_term = Term(state.term),
+                                  .vote = ServerId(state.vote),
+                                  .first_index = LogIndex(1),
+                                  .last_index = LogIndex(state.log.size()),
+                                  .last_applied = LogIndex(state.applied),
+                                  .voters = voters_,
+                                  .entry = [&](LogIndex index) {
+                                      return LibraryEntry{Term(state.log.at(index.value() - 1))};
+                                  }});
     }
     void sends(uint32_t from, uint32_t to, const std::string& text) {
         next_event();
@@ -171,12 +170,14 @@ TEST(WrongStep, OurOwnRaftTakesNone) {
     setup.oracles = false;
     for (int64_t at = 300; at < 3000; at += 300) {
         const Target leader{.kind = TargetKind::Leader, .may_be_nobody = true};
-        setup.timeline.push_back({.at = milliseconds(at),
-                                  .action = Crash{.target = leader, .restart_after = milliseconds(400)}});
+        setup.timeline.push_back(
+            {.at = milliseconds(at),
+             .action = Crash{.target = leader, .restart_after = milliseconds(400)}});
     }
     for (uint64_t seed = 1; seed <= 3; ++seed) {
         Moments moments;
-        const RunRecord run = run_simulation(setup, seed, {.trace = &moments, .observer = &moments});
+        const RunRecord run =
+            run_simulation(setup, seed, {.trace = &moments, .observer = &moments});
         ASSERT_GT(run.elections_won, 2U);
         const Finding finding{.oracle = std::string(kTruncation), .event = run.events};
         for (const StoryStep& step : steps_of(moments.all(), &finding))

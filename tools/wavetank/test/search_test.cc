@@ -81,8 +81,9 @@ TEST_F(SearchTest, ExplainNamesWhatTheFailureNeeds) {
           "step { at: \"5s\" expect { metric: TERM max: 1 } }");
     const Ended explained = search("explain 1 second_term.textproto");
     EXPECT_EQ(explained.code, 0) << explained.err;
-    EXPECT_THAT(explained.out, HasSubstr("it needs 1 of 2 faults:\n  - crash the leader, at 1 s\n"));
-    EXPECT_THAT(explained.out, testing::ContainsRegex("server . +needed: crashes"));
+    EXPECT_THAT(explained.out,
+                HasSubstr("it needs 1 of 2 faults:\n  - crash the leader, at 1 s\n"));
+    EXPECT_THAT(explained.out, testing::ContainsRegex("server . +needed fault: crashes"));
     EXPECT_THAT(explained.out, Not(HasSubstr("the clock")));
     EXPECT_TRUE(std::filesystem::exists(folder_ + "/failure.html"));
     const std::string failure = read("failure.html");
@@ -102,7 +103,8 @@ TEST_F(SearchTest, ExplainNamesFaultsThatCanReplaceEachOther) {
           "step { at: \"7s\" expect { metric: TERM max: 1 } }");
     const Ended explained = search("explain 1 second_term.textproto");
     EXPECT_EQ(explained.code, 0) << explained.err;
-    EXPECT_THAT(explained.out, HasSubstr("it needs 1 of 4 faults:\n  - crash the leader, at 4 s; or else crash the leader, at 1 s\n"));
+    EXPECT_THAT(explained.out, HasSubstr("it needs 1 of 4 faults:\n  - crash the leader, at 4 s; "
+                                         "or else crash the leader, at 1 s\n"));
 }
 
 // The signal mostly comes after the first run, which takes about half a second.
