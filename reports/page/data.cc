@@ -218,24 +218,6 @@ json states_json(const std::vector<State>& states, Table* logs, Table* members) 
     };
 }
 
-// The states that contradict each other, and the message after which they did.
-std::vector<Fact> facts_of(const Recording& recording, const Finding& finding) {
-    std::vector<Fact> facts = finding.facts;
-    const ServerEvent last = step_of(finding).places[0];
-    const auto mark = recording.find(last.event, last.server);
-    if (!mark || recording.marks[*mark].kind != Recording::Kind::Delivery) return facts;
-    const std::optional<uint32_t> cause = recording.marks[*mark].cause;
-    if (!cause) return facts;
-    const Mark& sent = recording.marks[*cause];
-    facts.push_back(
-        {fmt::format("server {}", sent.server.value()),
-         fmt::format("sent to server {}: {}", last.server.value(), recording.last_message),
-         sent.event});
-    std::stable_sort(facts.begin(), facts.end(),
-                     [](const Fact& a, const Fact& b) { return a.event < b.event; });
-    return facts;
-}
-
 json timeline_json(const FailedTimeline& timeline) {
     const auto row = [](const StepRecord& step) {
         return json{{"number", step.number},        {"line", step.line},
@@ -261,7 +243,7 @@ void shorten_to_step(const FailedTimeline& timeline, ShownStep* last) {
 json finding_json(const Recording& recording, const Finding& finding) {
     const Dispute dispute = dispute_of(recording, finding);
     json facts = json::array();
-    for (const Fact& fact : facts_of(recording, finding)) {
+    for (const Fact& fact : finding.facts) {
         facts.push_back({sentence(fact.who), printable(fact.what), fact.event});
     }
     const auto [headline, note] = headline_and_note(finding);

@@ -100,7 +100,6 @@ void tell_cause(Teller& teller) {
     const Handled& first = *deciding.front();
     const Handled& last = *deciding.back();
     const ServerId server = first.input.server;
-    const std::string who = phrase("server {}", server);
     for (const Handled* handled : deciding) {
         if (!handled->ends_turn) tell_input(teller, *handled);
         // A reply that had to wait for the disk answers an earlier message.
@@ -110,9 +109,8 @@ void tell_cause(Teller& teller) {
         if (asked != nullptr) tell_arrival(teller, *asked, asked->last_came);
     }
     const std::string role = first.role.empty() ? "then " : phrase("as {}, ", first.role);
-    teller.choose(Teller::Cause,
-                  {who, role + words_of_threads(last) + words_of_results(deciding), last.ended},
-                  {last.ended, server});
+    teller.add(Teller::Cause, {last.ended, server},
+               role + words_of_threads(last) + words_of_results(deciding));
 }
 
 // Of each server, the last one of a thread that has run for its last input, and the last one at
@@ -152,8 +150,7 @@ void tell_held_goroutines(Teller& teller) {
             if (told.size() >= places_max || held.ended > teller.end() || !is_wanted(held))
                 continue;
             if (!told.insert(held.place).second) continue;
-            teller.choose(weight, {phrase("server {}", held.server), held.words, held.ended},
-                          {held.ended, held.server});
+            teller.add(weight, {held.ended, held.server}, held.words);
         }
     };
     tell(2, Teller::Main, [](const auto& held) { return held.is_gap && held.outlasts_role; });

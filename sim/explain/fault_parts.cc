@@ -44,9 +44,10 @@ std::string words_of_fault(const Teller& teller, const Moment& m, bool of_severa
 
 // The same fault of several servers in one event is one step.
 StoryStep& tell_fault(Teller& teller, Teller::Weight weight, const Moment& fault) {
+    const bool has_plural = fault.kind != Kind::Fault || fault.fault == FaultKind::Stall;
     Found alike = teller.find(fault.kind, [&](const Moment& m) {
         return m.event == fault.event && m.ended == fault.ended && m.words == fault.words &&
-               !m.server == !fault.server;
+               (m.server == fault.server || (m.server && fault.server && has_plural));
     });
     if (alike.empty()) alike.push_back(&fault);
     StoryStep& step = teller.choose(weight, alike, words_of_fault(teller, fault, alike.size() > 1));

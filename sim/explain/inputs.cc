@@ -10,38 +10,6 @@
 namespace wavetank {
 namespace {
 
-using PartChanges = std::vector<std::pair<StateChange::Part, std::string>>;
-PartChanges changes_between(const ShownState& before, const ShownState& now) {
-    using enum StateChange::Part;
-    PartChanges changes;
-    if (now.term != before.term) {
-        changes.emplace_back(Election,
-                             phrase("goes from term {} to term {}", before.term, now.term));
-    }
-    if (now.role != before.role)
-        changes.emplace_back(Election, phrase("becomes {}", name_of(now.role)));
-    if (now.vote && (now.vote != before.vote || now.term != before.term)) {
-        changes.emplace_back(Election, phrase("votes for server {}", now.vote));
-    }
-    if (now.only_applied) {
-        if (now.commit != before.commit)
-            changes.emplace_back(Commit, phrase("applies up to {}", now.commit));
-        return changes;
-    }
-    if (now.last != before.last || now.last_term != before.last_term) {
-        changes.emplace_back(StateChange::Log, phrase("{} its log to entry {}",
-                                                      now.last > before.last   ? "extends"
-                                                      : now.last < before.last ? "cuts"
-                                                                               : "rewrites",
-                                                      now.last));
-    }
-    if (now.commit != before.commit)
-        changes.emplace_back(Commit, phrase("commits up to {}", now.commit));
-    if (now.members != before.members)
-        changes.emplace_back(Members, "has members " + now.members.to_string());
-    return changes;
-}
-
 bool is_reply(const Message& message) {
     return std::holds_alternative<AppendEntriesReply>(message) ||
            std::holds_alternative<RequestVoteReply>(message) ||
@@ -57,6 +25,27 @@ std::string words_of_role(const ShownState& state) {
 std::string words_of_log_end(const ShownState& state) {
     if (state.last_term) return phrase("({}, t{})", state.last, state.last_term);
     return phrase("entry {}", state.last);
+}
+
+std::vector<std::string> changes_between(const ShownState& before, const ShownState& now) {
+    std::vector<std::string> changes;
+    if (now.term != before.term)
+        changes.push_back(phrase("goes from term {} to term {}", before.term, now.term));
+    if (now.role != before.role) changes.push_back(phrase("becomes {}", name_of(now.role)));
+    if (now.vote && (now.vote != before.vote || now.term != before.term))
+        changes.push_back(phrase("votes for server {}", now.vote));
+    if (!now.only_applied && (now.last != before.last || now.last_term != before.last_term)) {
+        const char* verb = now.last > before.last   ? "extends"
+                           : now.last < before.last ? "cuts"
+                                                    : "rewrites";
+        changes.push_back(phrase("{} its log to entry {}", verb, now.last));
+    }
+    if (now.commit != before.commit)
+        changes.push_back(
+            phrase("{} up to {}", now.only_applied ? "applies" : "commits", now.commit));
+    if (!now.only_applied && now.members != before.members)
+        changes.push_back("has members " + now.members.to_string());
+    return changes;
 }
 
 void Inputs::on_input(uint64_t event, const TraceEvent& input) {
@@ -115,15 +104,6 @@ void Inputs::note_changes(uint64_t event, ServerId server, const ShownState& now
         const TraceEvent& input = handled->awaited.peer ? handled->awaited : handled->input;
         transitions_.push_back({event, server, was, now, 0, input});
     }
-    std::map<StateChange::Part, std::string> parts;
-    for (const auto& [part, words] : changes_between(before->second, now)) {
-        parts[part] += (parts[part].empty() ? "" : ", ") + words;
-    }
-    for (const auto& [part, words] : parts) {
-        auto& [older, newest] = changes_[{server, part}];
-        if (newest.event != event) older = newest;
-        newest = {event, words};
-    }
 }
 
 void Inputs::on_step(uint64_t event, const Observation& now) {
@@ -173,9 +153,8 @@ void Inputs::on_library_step(uint64_t event, const LibraryStep& now) {
     if (before == states_.end()) {
         add_result(event, now.server, "is " + words_of_role(state));
     } else {
-        for (auto& [part, change] : changes_between(before->second, state)) {
+        for (std::string& change : changes_between(before->second, state))
             add_result(event, now.server, std::move(change));
-        }
     }
     note_changes(event, now.server, state);
     states_[now.server] = state;

@@ -2,7 +2,6 @@
 // the server then did. A story ends with the input that decided.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -28,6 +27,7 @@ struct ShownState {
 };
 std::string words_of_role(const ShownState& state);     // "leader in term 3"
 std::string words_of_log_end(const ShownState& state);  // "(12, t3)"
+std::vector<std::string> changes_between(const ShownState& before, const ShownState& now);
 
 // A server's role, term, vote or members have changed, its log has become shorter, or it shows its
 // first state after a restart.
@@ -55,21 +55,11 @@ struct Handled {
     std::vector<ServerId> answered = {};  // servers to which it has sent a reply
 };
 
-// The last change of one part of a server's state.
-struct StateChange {
-    enum Part : uint8_t { Election, Log, Commit, Members };
-    uint64_t event = 0;
-    std::string words;
-};
-
 class Inputs {
  public:
     // The inputs that the server has handled in its last event, or waited for; oldest first.
     const std::map<ServerId, std::vector<Handled>>& last() const { return last_; }
 
-    // The last two of each part, the newest last.
-    using Changes = std::map<std::pair<ServerId, StateChange::Part>, std::array<StateChange, 2>>;
-    const Changes& changes() const { return changes_; }
     void ignore_changes_in(uint64_t event) { ignored_ = event; }
 
     void on_input(uint64_t event, const TraceEvent& input);
@@ -96,7 +86,6 @@ class Inputs {
     std::map<ServerId, uint64_t> starts_;            // the event of the last one
     std::map<ServerId, TraceEvent> without_result_;  // the last such message
     std::vector<Transition> transitions_;
-    Changes changes_;
     uint64_t ignored_ = 0;
     uint64_t count_ = 0;
 };

@@ -265,13 +265,10 @@ void tell_writes(Teller& teller) {
          ++i) {
         const OpenWrite& write = writes[i];
         const bool crashed = !crashes.empty() && crashes.back()->event >= write.event;
-        teller.choose(
-            Teller::Main,
-            {phrase("server {}", server),
-             phrase("begins to write {}{}", write.words,
-                    crashed ? ", and crashes during that write" : ", which is not on its disk yet"),
-             write.event},
-            {write.event, server});
+        teller.add(
+            Teller::Main, {write.event, server},
+            phrase("begins to write {}{}", write.words,
+                   crashed ? ", and crashes during that write" : ", which is not on its disk yet"));
     }
 }
 

@@ -26,29 +26,6 @@ std::vector<const Said*> latest(const Teller& teller, const Wanted& wanted) {
     return newest == repeated ? std::vector{newest} : std::vector{newest, repeated};
 }
 
-// What the client was told last.
-const Said* last_answer(const Teller& teller, ClientId client) {
-    const Said* found = nullptr;
-    for (const Said& said : teller.course().messages.all()) {
-        const bool to_it = said.kind == SaidKind::Answer && said.to.client == client;
-        if (to_it && (found == nullptr || said.last >= found->last)) found = &said;
-    }
-    return found;
-}
-
-// The message of a library upon which a server has given this answer.
-void tell_what_released(Teller& teller, const Said& answer) {
-    for (const Said& said : teller.course().messages.all()) {
-        if (!said.is_described || said.to != answer.from || said.last_came != answer.first)
-            continue;
-        teller.choose(Teller::Main,
-                      {words_of(said.to),
-                       phrase("answers upon this from {}: {}", words_of(said.from), said.words),
-                       answer.first},
-                      {answer.first, said.to.server});
-    }
-}
-
 // The last terms that a server and others lead: who is deposed may not know it.
 void tell_leaderships(Teller& teller, ServerId server) {
     const auto leads = teller.find(Moment::Kind::Leads, [](const Moment&) { return true; });
@@ -58,22 +35,11 @@ void tell_leaderships(Teller& teller, ServerId server) {
     if (!leads.empty()) tell_leader_of(teller, leads.back()->term);
 }
 
-// All requests for the command are one step, whichever servers they went to.
-void tell_requests(Teller& teller, const CommandName& name) {
-    const Said* first = nullptr;
-    uint64_t times = 0;
-    uint64_t last = 0;
+void tell_first_request(Teller& teller, const CommandName& name) {
     for (const Said& said : teller.course().messages.all()) {
-        if (said.kind != SaidKind::Request || said.command != name) continue;
-        if (first == nullptr) first = &said;
-        times += said.times;
-        last = std::max(last, said.last);
+        if (said.kind == SaidKind::Request && said.command == name)
+            return teller.choose_sent(Teller::Main, said);
     }
-    if (first == nullptr) return;
-    std::string what = phrase("asks {}: {}", words_of(first->to), first->words);
-    if (times > 1) what += phrase("; asks {} times, until event {}", times, last);
-    teller.choose(Teller::Main, {words_of(first->from), std::move(what), first->first},
-                  {first->first, first->to.server});
 }
 
 }  // namespace
@@ -130,8 +96,7 @@ bool tell_old_messages(Teller& teller) {
     if (std::ranges::any_of(teller.deciding(), is_it)) return true;
     std::string what = phrase("receives from {}: {}", words_of(last.from), last.words) +
                        words_of_age(teller.course(), last);
-    teller.choose(Teller::Detail, {words_of(last.to), std::move(what), last.last_came},
-                  {last.last_came, last.to.server});
+    teller.add(Teller::Detail, {last.last_came, last.to.server}, std::move(what));
     return true;
 }
 
@@ -139,7 +104,7 @@ void tell_commands(Teller& teller) {
     const std::vector<LogIndex>& indexes = teller.subject().indexes;
     if (teller.subject().commands.empty()) return tell_entry(teller);
     for (const CommandName& name : teller.subject().commands) {
-        tell_requests(teller, name);
+        tell_first_request(teller, name);
         for (const auto& [place, entry] : teller.course().entries) {
             if (entry.command != name || entry.event == 0) continue;
             const auto [index, term] = place;
@@ -159,7 +124,9 @@ void tell_commands(Teller& teller) {
 
 void tell_read(Teller& teller) {
     if (teller.subject().clients.empty()) return;
-    const Said* answer = last_answer(teller, teller.subject().clients.front());
+    const ClientId client = teller.subject().clients.front();
+    const Said* answer =
+        teller.last_sent([&](const Said& said) { return said.to.client == client; });
     if (answer == nullptr) return;
     const ServerId server = answer->from.server;
     teller.name(server);
@@ -169,10 +136,8 @@ void tell_read(Teller& teller) {
     };
     for (const Said* said : latest(teller, asks)) teller.choose_sent(Teller::Main, *said);
     teller.choose_sent(Teller::Main, *answer);
-    tell_what_released(teller, *answer);
     for (const CommandName& write : teller.subject().commands) {
         if (const Said* told = teller.course().messages.acknowledgement(write)) {
-            tell_what_released(teller, *told);
             teller.choose(Teller::Main,
                           {words_of(told->to),
                            phrase("is told by {} that its write is done: {}", words_of(told->from),
@@ -278,49 +243,10 @@ void tell_claim_of_entry(Teller& teller) {
         };
         if (!teller.find(Moment::Kind::Loads, covers_it).empty()) continue;
         if (of_leader.contains(kind_of(said)) || std::ranges::any_of(appends, has_it)) continue;
-        teller.choose(Teller::Cause,
-                      {words_of(said.from),
-                       phrase("lacks entry {} of term {}, and sends {}: {}", index, made.term,
-                              words_of(said.to), said.words),
-                       said.first},
-                      {said.first, said.from.server});
+        teller.add(Teller::Cause, {said.first, said.from.server},
+                   phrase("lacks entry {} of term {}, and sends {}: {}", index, made.term,
+                          words_of(said.to), said.words));
         return;
-    }
-}
-
-void tell_irregularities(Teller& teller) {
-    constexpr std::size_t kRecentMessages = 8;
-    const Course& course = teller.course();
-    const std::vector<ServerId>& named = teller.subject().servers;
-    for (const ServerId server : named) {
-        const auto back = std::find_if(
-            course.steps_back.rbegin(), course.steps_back.rend(), [&](const Fact& each) {
-                return each.subject.servers.front() == server && each.event <= teller.end();
-            });
-        if (back != course.steps_back.rend())
-            teller.choose(Teller::Fault, *back, {back->event, server});
-    }
-    if (named.empty()) return;
-    std::map<uint64_t, const Said*, std::greater<>> arrivals;
-    for (const Said& said : course.messages.all()) {
-        const bool here = said.is_of_library() && said.to.server == named.front() && said.came > 0;
-        if (here && said.last_came < teller.end()) arrivals[said.last_came] = &said;
-    }
-    std::size_t looked = 0;
-    for (const auto& [event, said] : arrivals) {
-        if (++looked > kRecentMessages) break;
-        if (said->age <= course.election_timeout) continue;
-        if (teller.has({event, said->to.server})) break;
-        const std::string what = phrase("receives from {}: {}{}", words_of(said->from), said->words,
-                                        words_of_age(course, *said));
-        teller.choose(Teller::Main, {words_of(said->to), what, event}, {event, said->to.server});
-        break;
-    }
-    const Teller::Found led = teller.find(
-        Moment::Kind::Leads, [&](const Moment& m) { return m.server == named.front(); });
-    if (arrivals.empty() || led.size() < 2) return;
-    if (std::ranges::count(teller.subject().terms, led.back()->term) > 0) {
-        tell_leader_of(teller, led.rbegin()[1]->term);
     }
 }
 

@@ -14,87 +14,21 @@ namespace {
 
 using SaidKind = Said::Kind;
 
-std::string entries_words(const EntryRange& entries) {
-    const LogIndex last = entries.last_index();
-    const Term term = entries[entries.size() - 1].term;
-    if (entries.size() == 1) return phrase("entry {} of term {}", last, term);
-    return phrase("entries {} to {} (t{})", entries.first_index(), last, term);
+SaidKind kind_of_message(const Message& message) {
+    if (const auto* append = std::get_if<AppendEntries>(&message))
+        return append->entries.empty() ? SaidKind::Sign : SaidKind::Log;
+    if (const auto* reply = std::get_if<AppendEntriesReply>(&message)) {
+        const bool is_sign = !reply->only_term() && reply->success && !reply->match_index;
+        return is_sign ? SaidKind::Sign : SaidKind::Log;
+    }
+    const auto is_one_of = [&]<class... Kinds>() {
+        return (std::holds_alternative<Kinds>(message) || ...);
+    };
+    if (is_one_of.operator()<InstallSnapshot, InstallSnapshotReply>()) return SaidKind::Snapshot;
+    return is_one_of.operator()<PreVote, PreVoteReply, RequestVote, RequestVoteReply, TimeoutNow>()
+               ? SaidKind::Election
+               : SaidKind::Other;
 }
-
-template <class Asking>
-std::string log_words(const Asking& m) {
-    return phrase("with a log up to ({}, t{})", m.last_log_index, m.last_log_term);
-}
-
-// What a server sends, as a noun: "server 1 sends server 2: a vote in term 3".
-struct Describe {
-    using Words = std::pair<SaidKind, std::string>;
-
-    Words operator()(const PreVote& m) const {
-        return {SaidKind::Election, phrase("PreVote for term {}, {}", m.term, log_words(m))};
-    }
-    Words operator()(const PreVoteReply& m) const {
-        return {
-            SaidKind::Election,
-            phrase("{} for term {}", m.granted ? "a pre-vote" : "no pre-vote", m.campaign_term)};
-    }
-    Words operator()(const RequestVote& m) const {
-        return {SaidKind::Election, phrase("RequestVote in term {}, {}{}", m.term, log_words(m),
-                                           m.transfer ? ", for a leadership transfer" : "")};
-    }
-    Words operator()(const RequestVoteReply& m) const {
-        return {SaidKind::Election,
-                phrase("{} in term {}", m.granted ? "a vote" : "no vote", m.term)};
-    }
-    Words operator()(const AppendEntries& m) const {
-        const std::string commit =
-            phrase("after ({}, t{}), commit index {}{}", m.prev_log_index, m.prev_log_term,
-                   m.leader_commit, m.gives_vote != 0 ? ", and its vote back" : "");
-        if (m.entries.empty()) {
-            return {SaidKind::Sign, phrase("a heartbeat of term {} {}", m.term, commit)};
-        }
-        return {SaidKind::Log, entries_words(m.entries) + " " + commit};
-    }
-    Words operator()(const AppendEntriesReply& m) const {
-        if (m.only_term()) return {SaidKind::Log, phrase("its term {}", m.term)};
-        if (m.success && !m.match_index) return {SaidKind::Sign, "an answer to a heartbeat"};
-        if (m.success) {
-            return {SaidKind::Log, phrase("an acknowledgement of its log up to entry {}{}",
-                                          m.match_index, m.no_vote != 0 ? ", without a vote" : "")};
-        }
-        return {SaidKind::Log, phrase("a rejection of entries after {}, with the hint {}",
-                                      m.rejected_index, m.hint_index)};
-    }
-    Words operator()(const InstallSnapshot& m) const {
-        const std::string snapshot = phrase("snapshot up to entry {}", m.meta.index());
-        if (m.data.size() == 0) {
-            return {SaidKind::Snapshot, "the question how much it has of the " + snapshot};
-        }
-        return {SaidKind::Snapshot,
-                phrase("{} of {} bytes of the {}", m.data.size(), m.meta.bytes, snapshot)};
-    }
-    Words operator()(const InstallSnapshotReply& m) const {
-        return {SaidKind::Snapshot, phrase("the answer that it has {} bytes of the snapshot up to "
-                                           "entry {}",
-                                           m.next_offset, m.index)};
-    }
-    Words operator()(const TimeoutNow& m) const {
-        return {SaidKind::Election, phrase("the request to campaign at once, in term {}", m.term)};
-    }
-    Words operator()(const ReadIndex&) const { return {SaidKind::Other, "ReadIndex"}; }
-    Words operator()(const ReadIndexReply& m) const {
-        return {SaidKind::Other, m.ok ? phrase("the read index {}", m.index) : "no read index"};
-    }
-    Words operator()(const ForwardProposal& m) const {
-        return {SaidKind::Other, phrase("commands of clients, {} in number", m.entries.size())};
-    }
-    Words operator()(const ForwardProposalReply& m) const {
-        return {SaidKind::Other, m.accepted ? phrase("the answer that it has appended a command as "
-                                                     "entry {}",
-                                                     m.index)
-                                            : "a refusal of a client's command"};
-    }
-};
 
 uint64_t digest_of(const ClientReply& reply) {
     return Digest()
@@ -149,8 +83,7 @@ Said* Messages::arrived(uint64_t event, const Key& key) {
 
 void Messages::on_send(uint64_t event, ServerId from, const Send& send) {
     sent(event, {{from, {}}, {send.to, {}}, wavetank::digest_of(send.message)}, [&] {
-        auto [kind, words] = std::visit(Describe(), send.message);
-        return Said{.kind = kind, .words = std::move(words)};
+        return Said{.kind = kind_of_message(send.message), .words = words_of(send.message)};
     });
 }
 

@@ -39,7 +39,7 @@ struct Said {
     Kind kind = Kind::Sign;
     Party from;
     Party to;
-    std::string words;   // what was sent: "entry 5 of term 2"; "a vote for term 2"; "get k1"
+    std::string words;   // what was sent: "TimeoutNow term 2"; "get k1"
     uint64_t first = 0;  // event in which it was sent; of a request: in which it arrived
     uint64_t last = 0;
     uint64_t times = 0;
@@ -68,7 +68,6 @@ struct Said {
 // its kind, without its fields in braces.
 struct MessageText {
     explicit MessageText(const std::string& text);
-    bool repeats_call() const { return answer && call.ends_with('}'); }
 
     std::string call;
     std::optional<std::string> answer;

@@ -109,7 +109,6 @@ void Moments::on_start(const Options& options, const Recovered&) {
     old_writes_.insert(options.id);
     committed_[options.id] = LogIndex();
     seen_[options.id].restarts = true;
-    seen_[options.id].commit = seen_[options.id].applied = LogIndex();
     course_.election_timeout = options.election_timeout_min;
     seen_[options.id].damaged = false;
     end_fault(seen_[options.id].down);
@@ -245,8 +244,6 @@ void Moments::on_library_step(const LibraryStep& now) {
     course_.messages.on_term(event_, now.server, term);
     if (now.entry) follow_log(now, seen);
     seen.restarts = false;
-    note_step_back(now.server, "applied", seen.applied, now.last_applied);
-    if (!now.only_applied) note_step_back(now.server, "commit", seen.commit, now.commit_index);
     seen.of_library = true;
     if (seen.role == Role::Leader && (now.role != Role::Leader || now.wins)) {
         add({.kind = Moment::Kind::Deposed, .server = now.server, .term = seen.term});
@@ -277,17 +274,7 @@ void Moments::on_restored(ServerId server, const SnapshotMeta& snapshot, uint64_
     course_.machine_steps[server].push_back({snapshot.index(), event_, true});
 }
 
-void Moments::note_step_back(ServerId server, const char* what, LogIndex& known, LogIndex now) {
-    if (now < known) {
-        course_.steps_back.push_back(
-            since(event_, fact(server, "takes its {} index back from {} to {}", what, known, now)));
-    }
-    known = now;
-}
-
 void Moments::on_library_load(ServerId server, LogIndex index) {
-    // Its reports may lag behind a load, so a load is compared with what was really applied.
-    note_step_back(server, "applied", seen_[server].machine.index, index);
     seen_[server].machine = {index, event_, true};
     add({.kind = Moment::Kind::Loads, .server = server, .to = index});
     course_.inputs.add_result(event_, server, phrase("loads a snapshot up to entry {}", index));
@@ -315,8 +302,7 @@ void Moments::on_library_send(ServerId from, ServerId to, uint64_t message) {
 }
 
 void Moments::on_library_arrival(ServerId at, ServerId from, uint64_t message) {
-    const Said* said = course_.messages.on_arrival(event_, at_, {from, at, message});
-    last_message_ = said == nullptr ? "a message" : said->words;
+    course_.messages.on_arrival(event_, at_, {from, at, message});
 }
 
 // Entries only change at the end of a log.

@@ -114,8 +114,7 @@ struct Course {
     Inputs inputs;
     // By sender and receiver: the events in which a message between servers was lost.
     std::map<std::pair<ServerId, ServerId>, std::vector<uint64_t>> losses;
-    Duration election_timeout;     // the shortest one
-    std::vector<Fact> steps_back;  // of the applied or commit index of a library, without a restart
+    Duration election_timeout;  // the shortest one
     std::vector<TraceEvent> faults_and_steps;
     std::map<ServerId, std::deque<Fact>> storage_work;  // the last lines
     Fact last_reply;                                    // that has reached a client
@@ -167,8 +166,6 @@ class Moments : public Observer, public TraceSink {
  protected:
     // The terms of the entries, by index, as a server of a library has last shown them.
     const std::vector<Term>& terms_in_log(ServerId server) { return seen_[server].log; }
-    // The message of a library that has arrived last.
-    const std::string& words_of_last_message() const { return last_message_; }
     // What its library says of the one that is sent next; may be empty.
     const std::string& text_of_next_message() const { return next_message_; }
 
@@ -182,14 +179,11 @@ class Moments : public Observer, public TraceSink {
         bool restarts = false;  // no step since its last start
         bool damaged = false;   // it has read a changed byte then
         std::vector<Term> log;
-        LogIndex commit;
-        LogIndex applied;
         MachineStep machine;  // the last one
         // The places in Course::moments of the faults that are in force.
         std::optional<std::size_t> down, paused, hung;
     };
     void follow_log(const LibraryStep& now, Seen& seen);
-    void note_step_back(ServerId server, const char* what, LogIndex& known, LogIndex now);
     void note_fault(const TraceEvent& line);
     void begin_fault(std::optional<std::size_t>& place, Moment fault);
     void end_fault(std::optional<std::size_t>& place);
@@ -222,7 +216,6 @@ class Moments : public Observer, public TraceSink {
     };
     std::map<LogIndex, StateParts> first_states_;
     std::map<LogIndex, ServerId> first_appliers_;  // of a library
-    std::string last_message_;
     std::string next_message_;
     std::optional<Configuration> first_members_;
     // The last entry that a leader has made before it began to write it.

@@ -230,10 +230,8 @@ void Recorder::on_durable(ServerId server, WriteId upto) {
 
 void Recorder::on_step(const Observation& now) {
     Moments::on_step(now);
-    if (const auto* recv = std::get_if<Recv>(now.input)) {
-        arrive(now.server, recv->from, digest_on_any_link(recv->message),
-               wavetank::words_of(recv->message));
-    }
+    if (const auto* recv = std::get_if<Recv>(now.input))
+        arrive(now.server, recv->from, digest_on_any_link(recv->message));
     set_state(now.server, {.role = now.role,
                            .term = now.current_term,
                            .voted_for = now.voted_for,
@@ -296,7 +294,7 @@ void Recorder::on_library_send(ServerId from, ServerId to, uint64_t message) {
 
 void Recorder::on_library_arrival(ServerId at, ServerId from, uint64_t message) {
     Moments::on_library_arrival(at, from, message);
-    arrive(at, from, message, words_of_last_message());
+    arrive(at, from, message);
 }
 
 void Recorder::depart(Recording::Flight flight) {
@@ -308,10 +306,9 @@ void Recorder::depart(Recording::Flight flight) {
     recording_.flights.push_back(flight);
 }
 
-void Recorder::arrive(ServerId server, ServerId from, uint64_t digest, std::string words) {
+void Recorder::arrive(ServerId server, ServerId from, uint64_t digest) {
     const std::optional<uint32_t> mark = place(server);
     if (!mark) return;
-    recording_.last_message = std::move(words);
     std::vector<Recording::Flight>& flights = recording_.flights;
     std::deque<uint32_t>& link = under_way_[{from, server}];
     const auto found = std::find_if(link.begin(), link.end(),

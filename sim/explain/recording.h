@@ -80,7 +80,6 @@ struct Recording {
     // By the first mark at or after the change. All links are open at the start.
     std::map<uint32_t, LinkStates> links;
     std::vector<Entry> entries;  // those that were written in the recorded time
-    std::string last_message;    // the last one that arrived, in words
 
     std::optional<uint32_t> finding;  // the mark that Recorder::mark_finding has added
 
@@ -124,7 +123,7 @@ class Recorder : public Moments {
     std::optional<uint32_t> place(ServerId server);
     void set_state(ServerId server, Recording::State state);
     void depart(Recording::Flight flight);
-    void arrive(ServerId server, ServerId from, uint64_t digest, std::string words);
+    void arrive(ServerId server, ServerId from, uint64_t digest);
     void lose(const Link& link);
 
     const uint64_t from_;

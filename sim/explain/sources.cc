@@ -1,78 +1,20 @@
 // The parts of a story that do not depend on the rule.
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
 #include "sim/explain/teller.h"
 #include "sim/observe/findings.h"
 
 namespace wavetank {
-namespace {
-
-// The message that was sent last; null if there is none.
-template <class Wanted>
-const Said* sent_last(const Teller& teller, const Wanted& wanted) {
-    const Said* found = nullptr;
-    for (const Said& said : teller.course().messages.all()) {
-        if (said.first <= teller.end() && wanted(said) &&
-            (found == nullptr || said.last >= found->last))
-            found = &said;
-    }
-    return found;
-}
-
-void tell_change(Teller& teller, Teller::Weight weight, ServerId server,
-                 const StateChange& change) {
-    if (change.event == 0 || teller.has({change.event, server})) return;
-    teller.choose(weight, {phrase("server {}", server), change.words, change.event},
-                  {change.event, server});
-}
-
-void tell_last_heard(Teller& teller, ServerId server, ServerId from) {
-    const Said* said = sent_last(teller, [&](const Said& each) {
-        return each.from.server == from && each.to.server == server && each.came > 0 &&
-               each.last_came < teller.end();
-    });
-    if (said == nullptr || teller.has({said->first, from}) || said->is_of_library()) return;
-    tell_change(teller, Teller::Detail, server,
-                {said->last_came, phrase("last hears from server {}: {}", from, said->words)});
-}
-
-}  // namespace
-
-void tell_last_changes(Teller& teller, RuleTopic topic) {
-    const Subject& subject = teller.subject();
-    if (subject.servers.empty() || teller.size() > 4) return;
-    const ServerId server = subject.servers.front();
-    const bool is_named[] = {!subject.terms.empty(), !subject.indexes.empty(),
-                             !subject.indexes.empty(), topic == RuleTopic::Members};
-    const uint64_t decided =
-        teller.deciding().empty() ? teller.end() + 1 : teller.deciding().front()->began;
-    for (const auto& [place, changes] : teller.course().inputs.changes()) {
-        if (place.first != server || !is_named[place.second]) continue;
-        tell_change(teller, Teller::Detail, server, changes[changes[1].event < decided ? 1 : 0]);
-    }
-    const auto other =
-        std::ranges::find_if(subject.servers, [&](ServerId id) { return id != server; });
-    if (other != subject.servers.end()) tell_last_heard(teller, server, *other);
-}
 
 bool tell_last_news(Teller& teller) {
-    const Inputs::Changes::value_type* election = nullptr;
     bool has_news = false;
-    for (const auto& each : teller.course().inputs.changes()) {
-        const StateChange& change = each.second[1];
-        if (change.event == teller.end()) {
-            tell_change(teller, Teller::Cause, each.first.first, change);
-            has_news = true;
-        }
-        const bool is_later = election == nullptr || change.event > election->second[1].event;
-        if (each.first.second == StateChange::Election && is_later) election = &each;
-    }
-    const Teller::Found led = teller.find(Moment::Kind::Leads, [](const Moment&) { return true; });
-    const Teller::Found unsettled = teller.find(Moment::Kind::Deposed, [&](const Moment& m) {
-        return !led.empty() && m.term == led.back()->term;
-    });
-    if (!has_news && election != nullptr && (led.empty() || !unsettled.empty())) {
-        tell_change(teller, Teller::Main, election->first.first, election->second[1]);
+    for (const Transition& t : teller.course().inputs.transitions()) {
+        const std::vector<std::string> changes = changes_between(t.before, t.after);
+        if (t.event != teller.end() || changes.empty()) continue;
+        teller.add(Teller::Cause, {t.event, t.server}, fmt::format("{}", fmt::join(changes, ", ")));
+        has_news = true;
     }
     return has_news;
 }
@@ -115,9 +57,9 @@ void tell_client(Teller& teller) {
     if (teller.subject().clients.empty()) return;
     const ClientId client = teller.subject().clients.front();
     const Said* request =
-        sent_last(teller, [&](const Said& each) { return each.from.client == client; });
+        teller.last_sent([&](const Said& each) { return each.from.client == client; });
     for (const Said* said :
-         {request, sent_last(teller, [&](const Said& each) { return each.to.client == client; })}) {
+         {request, teller.last_sent([&](const Said& each) { return each.to.client == client; })}) {
         const bool is_new = said != nullptr && !teller.is_deciding(*said) &&
                             !teller.has({said->first, said->to.server});
         if (is_new && said->first < teller.end()) teller.choose_sent(Teller::Main, *said);

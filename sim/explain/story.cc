@@ -144,18 +144,18 @@ void tell_death(Teller& teller, const Finding& finding) {
     tell_position(teller, Teller::Cause, server);
     tell_snapshots(teller);
     const Said* came = nullptr;
-    const Said* sent = nullptr;
+
     for (const Said& said : teller.course().messages.all()) {
-        if (said.from.server == server && said.to.server) sent = &said;
         const bool is_later = said.last_came > (came == nullptr ? 0 : came->last_came);
         if (said.from.server && said.to.server == server && is_later) came = &said;
     }
     if (has_message || came == nullptr) return;
     teller.choose_sent(Teller::Main, *came);
-    if (sent != nullptr) teller.choose_sent(Teller::Detail, *sent);
-    const auto logged = teller.course().last_logged.find(server);
-    if (logged != teller.course().last_logged.end() && logged->second.event >= came->last_came)
-        teller.choose(Teller::Main, logged->second, {logged->second.event, server});
+    const auto is_its = [&](const Said& said) {
+        return said.from.server == server && said.to.server;
+    };
+    if (const Said* sent = teller.last_sent(is_its)) teller.choose_sent(Teller::Detail, *sent);
+    tell_logged(teller, Teller::Main, server, came->last_came);
 }
 
 void tell_usual_story(Teller& teller, const Finding& finding) {
@@ -180,10 +180,9 @@ void tell_usual_story(Teller& teller, const Finding& finding) {
     const bool waits = is_stuck || (kind == RuleKind::Liveness && !dies) ||
                        (oracle == kTimelineRule && !tell_last_news(teller));
     if (waits) tell_faults_in_force(teller);
-    waits ? tell_what_is_stuck(teller, oracle != kTimelineRule) : tell_irregularities(teller);
+    if (waits) tell_what_is_stuck(teller, oracle != kTimelineRule);
     if (is_stuck || dies || topic == RuleTopic::Members) tell_administration(teller, is_stuck);
     if (is_stuck) return;
-    tell_last_changes(teller, topic);
     tell_held_goroutines(teller);
     const bool guesses_faults = !finding.proved.others_are_needless;
     Suspects suspects = suspects_for(teller, oracle, old_messages);

@@ -28,6 +28,10 @@ struct Repeats {
     }
 };
 
+bool is_admin_request(const Said& said) {
+    return said.kind == Said::Kind::Request && !said.from.client;
+}
+
 std::string form_of(const Said& said) {
     std::string form = said.words;
     std::erase_if(form, [](char c) { return c >= '0' && c <= '9'; });
@@ -66,18 +70,13 @@ std::vector<Repeats> repeats_in(const Teller& teller) {
 }
 
 void tell_repeats(Teller& teller, Teller::Weight weight, const Repeats& repeats) {
-    constexpr std::size_t kLengthMax = 130;
     const Said& said = *repeats.last;
     const bool same = repeats.equal * 2 > repeats.sent;
-    const std::string words =
-        said.words.size() > kLengthMax ? said.words.substr(0, kLengthMax) + "..." : said.words;
-    const char* fate = repeats.came == 0 ? "; none arrives" : "";
-    teller.choose(weight,
-                  {words_of(said.from),
-                   phrase("sends {}: {} ({} times {}{})", words_of(said.to), words,
-                          same ? repeats.equal : repeats.sent, same ? "the same" : "alike", fate),
-                   said.last},
-                  {said.last, said.from.server});
+
+    const char* fate = repeats.came == 0 ? "; none arrives now" : "";
+    teller.add(weight, {said.last, said.from.server},
+               phrase("sends {}: {} ({} times {}{})", words_of(said.to), said.words,
+                      same ? repeats.equal : repeats.sent, same ? "the same" : "alike", fate));
 }
 
 // The two most frequent kinds in each direction. A message that is sent only once may have begun
@@ -97,10 +96,8 @@ void tell_exchange(Teller& teller, const std::vector<Repeats>& all, ServerId one
     for (const Said& said : teller.course().messages.all()) {
         if (said.from.server != one || said.to.server != other) continue;
         const std::string kind = kind_of(said);
-        if (kind.find("Vote") != std::string::npos)
-            once = nullptr;
-        else if (rare.contains(kind) && !names.contains(kind))
-            once = &said;
+        if (rare.contains(kind) && !names.contains(kind)) once = &said;
+        if (kind.find("Vote") != std::string::npos) once = nullptr;
     }
     if (once != nullptr) teller.choose_sent(Teller::Cause, *once);
 }
@@ -124,8 +121,7 @@ void tell_sequel(Teller& teller, const Said& request) {
             const std::string what =
                 phrase("receives that, and sends {} nothing for {}", words_of(last->from),
                        course.time_between(last->first_came, event));
-            teller.choose(Teller::Cause, {words_of(last->to), what, last->first_came},
-                          {last->first_came, last->to.server});
+            teller.add(Teller::Cause, {last->first_came, last->to.server}, what);
             return;
         }
         auto next = std::ranges::find_if(
@@ -166,17 +162,6 @@ void tell_request(Teller& teller, Teller::Weight weight, const Said& last, uint6
         {asked.first, last.to.server});
 }
 
-// The last request that is wanted; null if there is none.
-template <class Wanted>
-const Said* last_request(const Teller& teller, const Wanted& wanted) {
-    const Said* found = nullptr;
-    for (const Said& said : teller.course().messages.all()) {
-        const bool is_later = found == nullptr || said.last >= found->last;
-        if (said.kind == Said::Kind::Request && is_later && wanted(said)) found = &said;
-    }
-    return found;
-}
-
 // The servers that believe they are the leader, the newest one first. An outdated one counts only
 // if another server still hears it.
 std::vector<ServerId> leaders_at_end(const Teller& teller, const std::vector<Repeats>& all) {
@@ -207,7 +192,8 @@ std::string words_of_silence(const Teller& teller, ServerId server, const ShownS
             heard[said.from.server] = std::max(heard[said.from.server], said.last_came);
     }
     std::string some;
-    uint64_t since = 0;
+    const std::deque<Said>& all = teller.course().messages.all();
+    uint64_t since = all.empty() ? 0 : all.front().first;  // older ones may be forgotten
     std::size_t voters = 1;
     for (const auto& [peer, event] : heard) {
         if (event < lately) since = std::max(since, event);
@@ -220,23 +206,17 @@ std::string words_of_silence(const Teller& teller, ServerId server, const ShownS
                   teller.course().time_between(since, teller.end()));
 }
 
-void tell_logged(Teller& teller, ServerId server, uint64_t since) {
-    const auto logged = teller.course().last_logged.find(server);
-    if (logged != teller.course().last_logged.end() && logged->second.event >= since)
-        teller.choose(Teller::Detail, logged->second, {logged->second.event, server});
-}
-
 // Only the answer of a leader says why a request is not carried out.
 void tell_unserved_client(Teller& teller, ClientId client, ServerId leader) {
-    const auto is_its = [&](const Said& said) { return said.from.client == client; };
-    const Said* last = last_request(teller, is_its);
+    const auto is_its = [&](const Said& said) { return said.from == Party{{}, client}; };
+    const Said* last = teller.last_sent(is_its);
     if (last == nullptr) return;
-    const Said* to_leader = last_request(teller, [&](const Said& said) {
+    const Said* to_leader = teller.last_sent([&](const Said& said) {
         return is_its(said) && said.to.server == leader && said.words == last->words;
     });
     if (to_leader != nullptr) last = to_leader;
     tell_request(teller, Teller::Cause, *last, client ? last->first : teller.course().recovery);
-    tell_logged(teller, last->to.server, last->first);
+    tell_logged(teller, Teller::Detail, last->to.server, last->first);
 }
 
 // The server that should lead, if none does: the one with the newest log of those that send.
@@ -294,12 +274,18 @@ bool keeps_up(const Teller& teller, ServerId follower, ServerId leader) {
 
 // The last admin request, if the recovery still makes it near the end; otherwise null.
 const Said* stuck_admin_request(const Teller& teller) {
-    const Said* last = last_request(teller, [](const Said& said) { return !said.from.client; });
+    const Said* last = teller.last_sent([](const Said& said) { return is_admin_request(said); });
     const bool is_late = last != nullptr && last->last >= begin_of_last_third(teller);
     return teller.course().recovery > 0 && is_late ? last : nullptr;
 }
 
 }  // namespace
+
+void tell_logged(Teller& teller, Teller::Weight weight, ServerId server, uint64_t since) {
+    const auto logged = teller.course().last_logged.find(server);
+    if (logged != teller.course().last_logged.end() && logged->second.event >= since)
+        teller.choose(weight, logged->second, {logged->second.event, server});
+}
 
 void tell_position(Teller& teller, Teller::Weight weight, ServerId server) {
     const Course& course = teller.course();
@@ -313,26 +299,23 @@ void tell_position(Teller& teller, Teller::Weight weight, ServerId server) {
         if (state.applied < state.commit) words += phrase(", applied up to {}", state.applied);
     }
     const auto differs = [&](const auto& other) { return other.second.members != state.members; };
-    if (state.members.all().empty() && std::ranges::any_of(states, differs))
-        words += ", and knows no members";
-    else if (!state.only_applied && !state.members.all().empty() &&
-             (std::ranges::any_of(states, differs) || !state.members.is_voter(server) ||
-              state.members.voters().size() < states.size()))
+    const bool is_usual =
+        state.members.voters().size() >= states.size() && state.members.is_voter(server);
+    if (!state.only_applied &&
+        ((!is_usual && !state.members.all().empty()) || std::ranges::any_of(states, differs))) {
         words += phrase(", {} the voters {}", state.members.is_voter(server) ? "with" : "not among",
                         state.members.to_string());
-    words += words_of_silence(teller, server, state);
-    const auto open = course.open_writes.find(server);
-    if (open != course.open_writes.end() && !open->second.empty() &&
-        teller
-            .find(Moment::Kind::Down,
-                  [&](const Moment& m) {
-                      return m.server == server && m.event >= open->second.front().event;
-                  })
-            .empty()) {
-        words += "; still writes " + open->second.front().words;
     }
-    teller.choose(weight, {phrase("server {}", server), words, teller.end()},
-                  {teller.end(), server});
+    words += words_of_silence(teller, server, state);
+    if (course.open_writes.contains(server) && !course.open_writes.at(server).empty()) {
+        const OpenWrite& write = course.open_writes.at(server).front();
+        const auto loses_it = [&](const Moment& m) {
+            return m.server == server && m.event >= write.event;
+        };
+        if (teller.find(Moment::Kind::Down, loses_it).empty())
+            words += "; still writes " + write.words;
+    }
+    teller.add(weight, {teller.end(), server}, words);
 }
 
 // The finding's first server is the one that waits. If the operator waits, who is client zero, the
@@ -355,7 +338,7 @@ void tell_what_is_stuck(Teller& teller, bool is_stuck) {
     for (const auto& [server, state] : states) {
         if (!leader || server == leader) tell_position(teller, Teller::Main, server);
     }
-    tell_logged(teller, other, begin_of_last_third(teller));
+    tell_logged(teller, Teller::Detail, other, begin_of_last_third(teller));
     tell_position(teller, Teller::Cause, active);
     tell_position(teller, Teller::Cause, other);
 }
@@ -365,8 +348,8 @@ void tell_administration(Teller& teller, bool waits) {
     if (const Said* stuck = waits ? stuck_admin_request(teller) : nullptr) {
         tell_request(teller, Teller::Cause, *stuck, course.recovery);
         // The last attempt may not be over.
-        const Said* before = last_request(teller, [&](const Said& said) {
-            return !said.from.client && said.words == stuck->words && said.last < stuck->first;
+        const Said* before = teller.last_sent([&](const Said& said) {
+            return is_admin_request(said) && said.words == stuck->words && said.last < stuck->first;
         });
         return tell_sequel(teller, before != nullptr ? *before : *stuck);
     }
@@ -377,8 +360,8 @@ void tell_administration(Teller& teller, bool waits) {
     }
     std::string told;
     for (const Teller::Weight weight : {Teller::Main, Teller::Detail}) {
-        const Said* last = last_request(teller, [&](const Said& said) {
-            return !said.from.client && !refused.contains(said.request) && said.words != told;
+        const Said* last = teller.last_sent([&](const Said& said) {
+            return is_admin_request(said) && !refused.contains(said.request) && said.words != told;
         });
         if (last == nullptr) break;
         tell_request(teller, weight, *last, last->first);
@@ -391,11 +374,9 @@ void tell_administration(Teller& teller, bool waits) {
         return !t.restart && t.before.members != t.after.members && is_named;
     });
     if (change == all.rend() || change->before.members.all().empty()) return;
-    teller.choose(Teller::Detail,
-                  since(change->event, fact(change->server, "changes its voters from {} to {}",
-                                            change->before.members.to_string(),
-                                            change->after.members.to_string())),
-                  {change->event, change->server});
+    teller.add(Teller::Detail, {change->event, change->server},
+               phrase("changes its voters from {} to {}", change->before.members.to_string(),
+                      change->after.members.to_string()));
 }
 
 }  // namespace wavetank

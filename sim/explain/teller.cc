@@ -154,6 +154,10 @@ StoryStep& Teller::choose(Weight weight, const Found& moments, std::string what)
     return step;
 }
 
+StoryStep& Teller::add(Weight weight, const ServerEvent& place, std::string what) {
+    return choose(weight, {phrase("server {}", place.server), std::move(what), place.event}, place);
+}
+
 void Teller::choose_sent(Weight weight, const Said& said) {
     const bool asks = said.kind == Said::Kind::Request;
     const bool answers = said.kind == Said::Kind::Answer;
@@ -177,7 +181,7 @@ void Teller::choose_sent(Weight weight, const Said& said) {
 
 // Of equal weights, the oldest step is left out first.
 std::vector<StoryStep> Teller::steps() {
-    constexpr std::size_t kLengthMax = 190;
+    constexpr std::size_t kLengthMax = 200;
     std::ranges::stable_sort(chosen_, {}, [](const Chosen& c) { return c.step.fact.event; });
     const auto wrong =
         std::ranges::find_if(chosen_, [](const Chosen& c) { return !c.step.wrong.empty(); });

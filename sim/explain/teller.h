@@ -56,9 +56,21 @@ class Teller {
         return found;
     }
 
+    // The wanted message that was sent last; null if there is none.
+    template <class Wanted>
+    const Said* last_sent(const Wanted& wanted) const {
+        const Said* found = nullptr;
+        for (const Said& said : course_.messages.all()) {
+            if (wanted(said) && (found == nullptr || said.last >= found->last)) found = &said;
+        }
+        return found;
+    }
+
     // The same happened at these moments. Returns the step, which may be there already.
     StoryStep& choose(Weight weight, const Found& moments, std::string what);
     StoryStep& choose(Weight weight, Fact fact, const ServerEvent& place);
+    // What this server has done in this event.
+    StoryStep& add(Weight weight, const ServerEvent& place, std::string what);
     // That this was sent, and what became of it.
     void choose_sent(Weight weight, const Said& said);
 
@@ -92,11 +104,7 @@ std::string words_of_age(const Course& course, const Said& said);
 
 // --- Sources of every story ---
 
-// The last change of each part of the state that the finding names, and the last message from the
-// other server that it names.
-void tell_last_changes(Teller& teller, RuleTopic topic);
-// For a failed step: what has changed in its event, or else the last election that has begun. False
-// if nothing has changed in its event.
+// For a failed step: the changes of roles, terms and members in its event. False if there are none.
 bool tell_last_news(Teller& teller);
 // Who has made the snapshots that the finding names by server and index.
 void tell_snapshot_origins(Teller& teller);
@@ -135,6 +143,8 @@ void tell_what_is_stuck(Teller& teller, bool is_stuck);
 // The last admin requests that were not refused, and the last change of the voters. If the run
 // `waits` for a request, only that one, and how far it has come.
 void tell_administration(Teller& teller, bool waits);
+// The last line that the server has logged, unless that was before the event `since`.
+void tell_logged(Teller& teller, Teller::Weight weight, ServerId server, uint64_t since);
 // The role of the server at the end, and how far its log is.
 void tell_position(Teller& teller, Teller::Weight weight, ServerId server);
 
@@ -179,9 +189,6 @@ bool tell_old_messages(Teller& teller);
 void tell_rare_messages(Teller& teller);
 // The message of a library's server that names the finding's entry, although its log lacks it.
 void tell_claim_of_entry(Teller& teller);
-// What is unusual about the library's servers that the finding names: an index that goes back, a
-// message that is older than an election timeout, and an earlier term as the leader.
-void tell_irregularities(Teller& teller);
 // A command: to whom its client sent it, and where it is in the log.
 void tell_commands(Teller& teller);
 // The last commands of the log that the finding is about, with their replies.

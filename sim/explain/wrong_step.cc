@@ -131,24 +131,16 @@ std::optional<WrongStep> removal_without_conflict(const Teller& teller, const Tr
         phrase("there is no conflict: its leader, server {}, has these entries, too", win->server)};
 }
 
-bool has_bad_disk(const Teller& teller, const Transition& t, bool errors_count) {
-    const auto is_of_disk = [&](const Moment& m) {
-        const bool is_its = m.server == t.server || std::ranges::count(m.concerned, t.server) > 0;
-        return is_its && m.fault == FaultKind::Disk && m.event <= t.event;
-    };
-    return happened(teller, Kind::Wiped, t.server, 0, t.event) ||
-           (errors_count && (happened(teller, Kind::DiskFails, t.server, 0, t.event) ||
-                             !teller.find(Kind::Fault, is_of_disk).empty()));
-}
-
 std::optional<WrongStep> judge(const Teller& teller, const Transition& t, std::string_view oracle) {
     if (auto wrong = vote_for_older_log(teller, t)) return wrong;
     if (oracle == kVoteTruth || oracle == kMonotonic) {
         auto wrong = loss_of_term_or_vote(teller, t);
-        if (wrong && !(t.restart && has_bad_disk(teller, t, false))) return wrong;
+        if (wrong && !(t.restart && happened(teller, Kind::Wiped, t.server, 0, t.event)))
+            return wrong;
     }
     auto wrong = removal_without_conflict(teller, t);
-    return wrong && !has_bad_disk(teller, t, true) ? wrong : std::nullopt;
+    // After a failed write, a server may remove what it could not store.
+    return wrong && !happened(teller, Kind::DiskFails, t.server, 0, t.event) ? wrong : std::nullopt;
 }
 
 void tell(Teller& teller, const Transition& t, const WrongStep& wrong) {
@@ -156,12 +148,9 @@ void tell(Teller& teller, const Transition& t, const WrongStep& wrong) {
     if (wrong.sent != nullptr) {
         place = {wrong.sent->first, wrong.sent->from.server};
     } else if (!t.restart && !teller.has({t.input.number, t.server})) {
-        teller.choose(Teller::Cause, {phrase("server {}", t.server), t.input.words, t.input.number},
-                      {t.input.number, t.server});
+        teller.add(Teller::Cause, {t.input.number, t.server}, t.input.words);
     }
-    teller
-        .choose(Teller::Wrong, {phrase("server {}", place.server), wrong.what, place.event}, place)
-        .wrong = wrong.why;
+    teller.add(Teller::Wrong, place, wrong.what).wrong = wrong.why;
 }
 
 }  // namespace

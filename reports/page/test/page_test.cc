@@ -32,7 +32,6 @@ struct Example {
         run.marks = {{.event = 10, .server = ServerId(2), .words = "sends", .cause = {}},
                      {.event = 20, .server = ServerId(1), .words = "gets", .cause = 0}};
         run.marks[1].kind = Recording::Kind::Delivery;
-        run.last_message = "AppendEntries";
         run.states[ServerId(1)] = {state(5, {{LogIndex(1), one}})};
         run.states[ServerId(2)] = {state(5, {{LogIndex(1), one}, {LogIndex(3), two}})};
         Finding finding{.oracle = "durable quorum", .message = "server 1 is wrong", .event = 20};
@@ -61,7 +60,6 @@ TEST(PageData, EndsTheStoryWithTheFindingAndItsMessage) {
     ASSERT_EQ(data["steps"].size(), 2U) << "an event that is not recorded has no step";
     EXPECT_EQ(data["steps"][1]["text"], "commits entry 5");
     EXPECT_EQ(data["steps"][1]["marks"], json({0, 1}));
-    EXPECT_EQ(data["finding"]["facts"][0][1], "sent to server 1: AppendEntries");
 }
 
 TEST(PageData, HasTheWordsAndMarksOfTheStoryAndWhatWasChecked) {

@@ -229,7 +229,7 @@ TEST(Story, EndsWithTheMessageThatArrivedThen) {
     ASSERT_EQ(steps.size(), 1U);
     EXPECT_EQ(steps[0].fact.who, "server 2");
     EXPECT_EQ(steps[0].fact.what,
-              "receives from server 1: a vote in term 3 (late, sent in event 4)");
+              "receives from server 1: RequestVoteReply term 3: granted (late, sent in event 4)");
 }
 
 // Its messages are only bytes. What counts is when they were sent, and in which term.
@@ -274,16 +274,6 @@ TEST(Story, TheFirstMessageToAServerWithoutATermIsNotOld) {
     EXPECT_TRUE(steps_of(course, &finding).empty());
 }
 
-// A follower also sends this reply to the leader of its own term, while a large message arrives.
-TEST(Story, DoesNotCallTheTermOfABareReplyNewer) {
-    AppendEntriesReply reply;
-    reply.term = Term(2);
-    Messages messages;
-    messages.on_send(10, ServerId(2), Send(ServerId(1), reply));
-    ASSERT_EQ(messages.all().size(), 1U);
-    EXPECT_EQ(messages.all().front().words, "its term 2");
-}
-
 // A client that is never answered: it asks the same again and again.
 TEST(Story, TellsWhoWaitsSinceWhen) {
     Course course;
@@ -318,15 +308,17 @@ uint64_t event_with(const Setup& setup, const std::string& words) {
 TEST(Story, EndsWithTheInputAndWhatTheServerDid) {
     const wavetank::Setup setup = setup_with_a_crash();
     const std::string story = told(story_of(setup, 1, {.event = event_with(setup, "BECOMES")}));
-    EXPECT_THAT(story, ContainsRegex("receives from server .: a vote in term 1.*as candidate in "
-                                     "term 1, BECOMES LEADER of term 1; writes"));
+    EXPECT_THAT(
+        story,
+        ContainsRegex("receives from server .: RequestVoteReply term 1: granted.*as candidate in "
+                      "term 1, BECOMES LEADER of term 1; writes"));
 }
 
 TEST(Story, TellsWhichMessageALateReplyAnswers) {
     const wavetank::Setup setup = setup_with_a_crash();
     const uint64_t event = event_with(setup, ": RequestVoteReply term 1: granted");
     EXPECT_THAT(told(story_of(setup, 1, {.event = event})),
-                ContainsRegex("receives from server .: RequestVote in term 1.*learns that its last "
+                ContainsRegex("receives from server .: RequestVote term 1.*learns that its last "
                               "write is on its disk.*, sends to .: RequestVoteReply"));
 }
 

@@ -92,6 +92,7 @@ TEST_F(LibraryStory, DoesNotMarkAVoteAfterTheElection) {
 TEST_F(LibraryStory, MarksAVoteThatARestartHasLostUnlessTheDiskIsGone) {
     shows(2, {Role::Follower, 3, 1});
     moments_.on_crash(ServerId(2));
+    moments_.on_start({.id = ServerId(2)}, {});
     shows(2, {Role::Follower, 3, 0});
     EXPECT_THAT(story(kVoteTruth), HasSubstr("starts again without its vote for server 1"));
     EXPECT_THAT(story(kElectionSafety), Not(HasSubstr("wrong"))) << "perhaps nobody knew the vote";
@@ -112,7 +113,7 @@ TEST_F(LibraryStory, MarksARemovalOnlyOfEntriesThatTheLeaderHas) {
 TEST_F(LibraryStory, BlamesTheSenderThatDoesNotLeadTheTermOfItsMessage) {
     wins_term_3(1, {1});
     shows(2, {Role::Follower, 3, 0, {1, 3}});
-    shows(3, {Role::Follower, 3, 0, {1}});
+    shows(3, {Role::Follower, 3});
     sends(3, 2, "AppendEntries{Term:3 Commit:0}");
     moments_.on_library_step({.server = ServerId(3), .current_term = Term(3), .voters = voters_});
     const uint64_t message = event_;
@@ -140,8 +141,10 @@ TEST_F(LibraryStory, AReportThatLagsBehindALoadIsNoStepBack) {
     moments_.on_library_load(ServerId(2), LogIndex(15));
     shows(2, {.term = 3, .applied = 11});
     EXPECT_THAT(story(kAnswers), Not(HasSubstr("back from")));
-    shows(2, {.term = 3, .applied = 9});
-    EXPECT_THAT(story(kAnswers), HasSubstr("takes its applied index back from 11 to 9"));
+    EXPECT_THAT(story(kStateMachineSafety), Not(HasSubstr("wrong")));
+    moments_.on_apply(ServerId(2), {LogIndex(12), Entry()});
+    EXPECT_THAT(story(kStateMachineSafety),
+                HasSubstr("entry 12 next after a snapshot up to entry 15\n^ wrong"));
 }
 
 TEST_F(LibraryStory, OfADeafLeaderNamesTheFaultOfTheRecovery) {
@@ -160,7 +163,7 @@ TEST_F(LibraryStory, OfADeafLeaderNamesTheFaultOfTheRecovery) {
     }
     const std::string text = story(kServiceRule, {});
     EXPECT_THAT(text, HasSubstr("server 1 hears no voter; still in force after 18 s"));
-    EXPECT_THAT(text, HasSubstr("sends server 1: Ack{} (9 times the same; none arrives)"));
+    EXPECT_THAT(text, HasSubstr("sends server 1: Ack{} (9 times the same; none arrives now)"));
     EXPECT_THAT(text, HasSubstr("has heard no server"));
 }
 
