@@ -93,10 +93,11 @@ const Said* Messages::on_arrival(uint64_t event, ServerId at, const Recv& recv) 
 
 const Said* Messages::on_request(uint64_t event, ServerId at, const ClientRequest& request) {
     Said& said = sent(event, {{{}, request.client}, {at, {}}, request.request}, [&] {
-        return Said{.kind = SaidKind::Request,
-                    .words = words_of_wish(request),
-                    .request = request.request,
-                    .command = {request.session, request.sequence}};
+        return Said{
+            .kind = request.kind == RequestKind::Status ? SaidKind::Sign : SaidKind::Request,
+            .words = words_of_wish(request),
+            .request = request.request,
+            .command = {request.session, request.sequence}};
     });
     if (said.came++ == 0) said.first_came = event;
     said.last_came = event;

@@ -14,8 +14,6 @@ namespace {
 using Kind = Moment::Kind;
 using Found = Teller::Found;
 
-constexpr std::size_t kStoryMin = 4;
-
 // The votes of a term matter only to its candidates.
 void tell_own_campaign(Teller& teller) {
     const Subject& subject = teller.subject();
@@ -168,6 +166,10 @@ void tell_usual_story(Teller& teller, const Finding& finding) {
     if (dies) tell_death(teller, finding);
     if (!dies && !is_stuck) tell_cause(teller);
     if (topic != RuleTopic::Progress && topic != RuleTopic::Run) tell_interruptions(teller);
+    for (const Fact& fact : finding.facts) {
+        if (fact.who == "cluster" && kind == RuleKind::Safety)
+            teller.choose(Teller::Cause, fact, {fact.event, {}});
+    }
     const std::size_t steps_of_cause = teller.size();
     tell_wrong_step(teller, oracle);
     tell_origins(teller, oracle);
@@ -189,9 +191,8 @@ void tell_usual_story(Teller& teller, const Finding& finding) {
     if (guesses_faults) tell_faults(teller, suspects);
     if (guesses_faults && kind == RuleKind::Safety) tell_lost_data(teller);
     // A short story also says how the cluster came into its state.
-    for (const auto part : {tell_members, tell_leader}) {
-        if (teller.size() < kStoryMin) part(teller);
-    }
+    if (teller.size() < kStoryMax / 2) tell_members(teller);
+    if (teller.size() < kStoryMax / 2) tell_leader(teller);
     if (teller.size() == std::max<std::size_t>(steps_of_cause, 1)) {
         tell_server(teller);
         suspects.beginning = 0;

@@ -32,12 +32,6 @@ bool is_admin_request(const Said& said) {
     return said.kind == Said::Kind::Request && !said.from.client;
 }
 
-std::string form_of(const Said& said) {
-    std::string form = said.words;
-    std::erase_if(form, [](char c) { return c >= '0' && c <= '9'; });
-    return form;
-}
-
 // Counts begin with the last fault that is still in force, or with the recovery.
 uint64_t begin_of_counts(const Teller& teller) {
     uint64_t begin = teller.course().recovery;
@@ -59,7 +53,9 @@ std::vector<Repeats> repeats_in(const Teller& teller) {
     std::map<std::tuple<ServerId, ServerId, std::string>, Repeats> by_form;
     for (const Said& said : teller.course().messages.all()) {
         if (!said.from.server || !said.to.server || said.last < since) continue;
-        by_form[{said.from.server, said.to.server, form_of(said)}].add(said, since);
+        std::string form = said.words;
+        std::erase_if(form, [](char c) { return c >= '0' && c <= '9'; });
+        by_form[{said.from.server, said.to.server, form}].add(said, since);
     }
     std::vector<Repeats> found;
     for (const auto& [form, repeats] : by_form) {
@@ -83,13 +79,19 @@ void tell_repeats(Teller& teller, Teller::Weight weight, const Repeats& repeats)
 // the standstill, so the last one of another kind is told, too.
 void tell_exchange(Teller& teller, const std::vector<Repeats>& all, ServerId one, ServerId other) {
     std::set<std::string> names;
-    for (const auto& [from, to] : {Link{one, other}, Link{other, one}}) {
+    for (const Link& link : {Link{one, other}, Link{other, one}}) {
         int told = 0;
         for (const Repeats& each : all) {
-            if (each.last->from.server != from || each.last->to.server != to) continue;
+            if (Link(each.last->from.server, each.last->to.server) != link) continue;
             names.insert(kind_of(*each.last));
             if (++told <= 2) tell_repeats(teller, told == 1 ? Teller::Cause : Teller::Main, each);
         }
+        const auto is_here = [&](const Said& said) {
+            return Link(said.from.server, said.to.server) == link;
+        };
+        const Said* last =
+            told == 0 && link.first == one && other ? teller.last_sent(is_here) : nullptr;
+        if (last != nullptr) teller.choose_sent(Teller::Main, *last);
     }
     const std::set<std::string> rare = rare_kinds(teller.course());
     const Said* once = nullptr;

@@ -102,8 +102,6 @@ std::string kind_of(const Said& said);  // "AppendEntries" of "AppendEntries{ter
 // " (sent 2.1 s earlier, in term 6)". Otherwise empty.
 std::string words_of_age(const Course& course, const Said& said);
 
-// --- Sources of every story ---
-
 // For a failed step: the changes of roles, terms and members in its event. False if there are none.
 bool tell_last_news(Teller& teller);
 // Who has made the snapshots that the finding names by server and index.
@@ -155,8 +153,6 @@ void tell_interruptions(Teller& teller);
 void tell_held_goroutines(Teller& teller);
 // The request that the finding names, and those of the operator that its server has not answered.
 void tell_open_requests(Teller& teller);
-
-// --- Additions for single kinds of findings ---
 
 // An entry: in which terms there was one at this place, who had it, and who led these terms.
 void tell_entry(Teller& teller);

@@ -128,7 +128,7 @@ export function pins(scene: Scene): Pin[] {
   const { run, axis } = scene;
   const visible = run.data.steps.map((step, at) => {
     // Next to the server that the step is about, also if others receive its message later.
-    const own = step.marks.filter((m) => step.title === `Server ${run.server[m]}`), mark = own.length ? own[own.length - 1] : step.mark;
+    const own = step.marks.filter((m) => step.title === `Server ${run.server[m]}`), mark = own.length && !own.includes(step.mark) ? own[0] : step.mark;
     return { at, server: run.server[mark], x: axis.x(mark), y: laneY(scene, run.server[mark] || run.servers[0]) };
   }).filter(({ x }) => x >= 0 && x <= axis.width).sort((a, b) => a.x - b.x);
   return run.servers.flatMap((server) => {

@@ -208,6 +208,7 @@ async function testRun() {
   await press('0');
   await testPins();
   await press('a');
+  await press('End');
   await click('.logs td button');
   assert.match(await text('.selected h2'), /^Entry \d+ of term/);
   assert.match(await text('.selected ol'), /server \d+ /, 'an entry has a life');
