@@ -93,10 +93,8 @@ bool tell_old_messages(Teller& teller) {
     const Said& last = *came.back();
     tell_leader_of(teller, last.term);
     const auto is_it = [&](const Handled* each) { return each->input.number == last.last_came; };
-    if (std::ranges::any_of(teller.deciding(), is_it)) return true;
-    std::string what = phrase("receives from {}: {}", words_of(last.from), last.words) +
-                       words_of_age(teller.course(), last);
-    teller.add(Teller::Detail, {last.last_came, last.to.server}, std::move(what));
+    if (std::ranges::none_of(teller.deciding(), is_it))
+        teller.choose_received(Teller::Detail, last);
     return true;
 }
 
@@ -200,22 +198,19 @@ void tell_rare_messages(Teller& teller) {
     const Teller::Found crashes =
         teller.find(Moment::Kind::Down, [&](const Moment& m) { return m.server == server; });
     const std::set<std::string> rare = rare_kinds(teller.course());
-    std::map<std::string, const Said*> last;
+    const Said* last = nullptr;
     for (const Said& said : teller.course().messages.all()) {
         const bool has_come = said.first_came > (crashes.empty() ? 0 : crashes.back()->event);
         // Elections have their own steps.
         if (said.to.server != server || !has_come ||
             kind_of(said).find("Vote") != std::string::npos)
             continue;
-        if (rare.contains(kind_of(said))) last[kind_of(said)] = &said;
+        if (rare.contains(kind_of(said)) && !MessageText(said.words).answer) last = &said;
     }
-    for (const auto& [kind, said] : last) {
-        const auto is_later = [&](const auto& other) {
-            return other.second->first_came > said->first_came;
-        };
-        teller.choose_sent(std::ranges::any_of(last, is_later) ? Teller::Detail : Teller::Main,
-                           *said);
-    }
+    if (last == nullptr) return;
+    // The step of a deciding input says when it came.
+    teller.deciding().empty() ? teller.choose_received(Teller::Main, *last)
+                              : teller.choose_sent(Teller::Main, *last);
 }
 
 void tell_claim_of_entry(Teller& teller) {

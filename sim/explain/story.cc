@@ -148,7 +148,7 @@ void tell_death(Teller& teller, const Finding& finding) {
         if (said.from.server && said.to.server == server && is_later) came = &said;
     }
     if (has_message || came == nullptr) return;
-    teller.choose_sent(Teller::Main, *came);
+    teller.choose_received(Teller::Main, *came);
     const auto is_its = [&](const Said& said) {
         return said.from.server == server && said.to.server;
     };

@@ -158,6 +158,12 @@ StoryStep& Teller::add(Weight weight, const ServerEvent& place, std::string what
     return choose(weight, {phrase("server {}", place.server), std::move(what), place.event}, place);
 }
 
+void Teller::choose_received(Weight weight, const Said& said) {
+    add(weight, {said.last_came, said.to.server},
+        phrase("receives from {}: {}{}", words_of(said.from), said.words,
+               words_of_age(course_, said)));
+}
+
 void Teller::choose_sent(Weight weight, const Said& said) {
     const bool asks = said.kind == Said::Kind::Request;
     const bool answers = said.kind == Said::Kind::Answer;

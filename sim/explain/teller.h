@@ -73,6 +73,7 @@ class Teller {
     StoryStep& add(Weight weight, const ServerEvent& place, std::string what);
     // That this was sent, and what became of it.
     void choose_sent(Weight weight, const Said& said);
+    void choose_received(Weight weight, const Said& said);
 
     // In the order of time; the heaviest ones that fit.
     std::vector<StoryStep> steps();
@@ -181,7 +182,7 @@ void tell_last_piece(Teller& teller);
 // The last messages of a library that came from an earlier term than that of their receiver. False
 // if there are none.
 bool tell_old_messages(Teller& teller);
-// The last messages to the finding's server whose kinds are rare in this run, such as a snapshot.
+// The last message to the finding's server whose kind is rare in this run, such as a snapshot.
 void tell_rare_messages(Teller& teller);
 // The message of a library's server that names the finding's entry, although its log lacks it.
 void tell_claim_of_entry(Teller& teller);
