@@ -93,9 +93,8 @@ Suspects suspects_for(const Teller& teller, std::string_view oracle, bool old_me
     // These rules are about what a server does with its inputs, however they came about.
     if (kind_of(oracle) == RuleKind::Conformance) std::erase(suspects.kinds, FaultKind::Network);
     // What may have delayed them.
-    if (old_messages) {
+    if (old_messages)
         suspects.kinds.insert(suspects.kinds.end(), {FaultKind::Network, FaultKind::Stall});
-    }
     suspects.delays_count =
         old_messages || (topic != RuleTopic::Messages && topic != RuleTopic::Commands);
     suspects.old_disks_count = topic == RuleTopic::Elections || topic == RuleTopic::Progress;
