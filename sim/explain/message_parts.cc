@@ -26,28 +26,6 @@ std::vector<const Said*> latest(const Teller& teller, const Wanted& wanted) {
     return newest == repeated ? std::vector{newest} : std::vector{newest, repeated};
 }
 
-// What the client was told last.
-const Said* last_answer(const Teller& teller, ClientId client) {
-    const Said* found = nullptr;
-    for (const Said& said : teller.course().messages.all()) {
-        const bool to_it = said.kind == SaidKind::Answer && said.to.client == client;
-        if (to_it && (found == nullptr || said.last >= found->last)) found = &said;
-    }
-    return found;
-}
-
-// The message of a library upon which a server has given this answer.
-void tell_what_released(Teller& teller, const Said& answer) {
-    for (const Said& said : teller.course().messages.all()) {
-        if (said.text.empty() || said.to != answer.from || said.last_came != answer.first) continue;
-        teller.choose(
-            Teller::Main,
-            {words_of(said.to),
-             phrase("answers upon this from {}: {}", words_of(said.from), said.text), answer.first},
-            {answer.first, said.to.server});
-    }
-}
-
 // The last terms that a server and others lead: who is deposed may not know it.
 void tell_leaderships(Teller& teller, ServerId server) {
     const auto leads = teller.find(Moment::Kind::Leads, [](const Moment&) { return true; });
@@ -57,24 +35,11 @@ void tell_leaderships(Teller& teller, ServerId server) {
     if (!leads.empty()) tell_leader_of(teller, leads.back()->term);
 }
 
-// All requests for the command are one step, whichever servers they went to.
-void tell_requests(Teller& teller, const CommandName& name) {
-    const Said* first = nullptr;
-    uint64_t times = 0;
-    uint64_t last = 0;
+void tell_first_request(Teller& teller, const CommandName& name) {
     for (const Said& said : teller.course().messages.all()) {
-        if (said.kind != SaidKind::Request || said.command != name) continue;
-        if (first == nullptr) first = &said;
-        times += said.times;
-        last = std::max(last, said.last);
+        if (said.kind == SaidKind::Request && said.command == name)
+            return teller.choose_sent(Teller::Main, said);
     }
-    if (first == nullptr) return;
-    std::string what = phrase("asks {}: {}", words_of(first->to), first->words);
-    if (times > 1) what += phrase("; asks {} times, until event {}", times, last);
-    teller
-        .choose(Teller::Main, {words_of(first->from), std::move(what), first->first},
-                {first->first, first->to.server})
-        .said = *first;
 }
 
 }  // namespace
@@ -125,21 +90,11 @@ bool tell_old_messages(Teller& teller) {
     std::erase_if(came,
                   [&](const Said* said) { return !said->term || said->term >= said->came_in; });
     if (came.empty()) return false;
-    // Those of the same sender and term are one step.
     const Said& last = *came.back();
-    const auto others = std::count_if(came.begin(), came.end(), [&](const Said* said) {
-        return said != &last && said->from == last.from && said->term == last.term;
-    });
     tell_leader_of(teller, last.term);
     const auto is_it = [&](const Handled* each) { return each->input.number == last.last_came; };
-    if (std::ranges::any_of(teller.deciding(), is_it)) return true;
-    std::string what = phrase("receives from {}: {}", words_of(last.from), last.words);
-    if (!last.text.empty()) what += ": " + last.text;
-    if (others > 0) what += phrase(", after {} more of that term", static_cast<uint64_t>(others));
-    teller
-        .choose(Teller::Main, {words_of(last.to), std::move(what), last.last_came},
-                {last.last_came, last.to.server})
-        .said = last;
+    if (std::ranges::none_of(teller.deciding(), is_it))
+        teller.choose_received(Teller::Detail, last);
     return true;
 }
 
@@ -147,7 +102,7 @@ void tell_commands(Teller& teller) {
     const std::vector<LogIndex>& indexes = teller.subject().indexes;
     if (teller.subject().commands.empty()) return tell_entry(teller);
     for (const CommandName& name : teller.subject().commands) {
-        tell_requests(teller, name);
+        tell_first_request(teller, name);
         for (const auto& [place, entry] : teller.course().entries) {
             if (entry.command != name || entry.event == 0) continue;
             const auto [index, term] = place;
@@ -167,7 +122,9 @@ void tell_commands(Teller& teller) {
 
 void tell_read(Teller& teller) {
     if (teller.subject().clients.empty()) return;
-    const Said* answer = last_answer(teller, teller.subject().clients.front());
+    const ClientId client = teller.subject().clients.front();
+    const Said* answer =
+        teller.last_sent([&](const Said& said) { return said.to.client == client; });
     if (answer == nullptr) return;
     const ServerId server = answer->from.server;
     teller.name(server);
@@ -177,10 +134,8 @@ void tell_read(Teller& teller) {
     };
     for (const Said* said : latest(teller, asks)) teller.choose_sent(Teller::Main, *said);
     teller.choose_sent(Teller::Main, *answer);
-    tell_what_released(teller, *answer);
     for (const CommandName& write : teller.subject().commands) {
         if (const Said* told = teller.course().messages.acknowledgement(write)) {
-            tell_what_released(teller, *told);
             teller.choose(Teller::Main,
                           {words_of(told->to),
                            phrase("is told by {} that its write is done: {}", words_of(told->from),
@@ -216,22 +171,77 @@ void tell_repeated_command(Teller& teller) {
     if (newest) teller.choose(Teller::Cause, *newest, {newest->event, {}});
 }
 
-void tell_waiting(Teller& teller) {
-    for (const ClientId client : teller.subject().clients) {
-        const auto asks = [&](const Said& said) {
-            return said.kind == SaidKind::Request && said.from.client == client;
+std::string kind_of(const Said& said) {
+    std::string kind = said.words.substr(0, said.words.find('{'));
+    std::erase_if(kind, [](char c) { return c >= '0' && c <= '9'; });
+    return kind;
+}
+
+std::set<std::string> rare_kinds(const Course& course) {
+    std::map<std::string, std::size_t> counts;
+    std::size_t all = 0;
+    for (const Said& said : course.messages.all()) {
+        if (!said.is_described) continue;
+        ++counts[kind_of(said)];
+        ++all;
+    }
+    std::set<std::string> rare;
+    for (const auto& [kind, count] : counts) {
+        if (count * 10 < all || kind.find("Snap") != std::string::npos) rare.insert(kind);
+    }
+    return rare;
+}
+
+void tell_rare_messages(Teller& teller) {
+    if (teller.subject().servers.empty()) return;
+    const ServerId server = teller.subject().servers.front();
+    const Teller::Found crashes =
+        teller.find(Moment::Kind::Down, [&](const Moment& m) { return m.server == server; });
+    const std::set<std::string> rare = rare_kinds(teller.course());
+    const Said* last = nullptr;
+    for (const Said& said : teller.course().messages.all()) {
+        const bool has_come = said.first_came > (crashes.empty() ? 0 : crashes.back()->event);
+        // Elections have their own steps.
+        if (said.to.server != server || !has_come ||
+            kind_of(said).find("Vote") != std::string::npos)
+            continue;
+        if (rare.contains(kind_of(said)) && !MessageText(said.words).answer) last = &said;
+    }
+    if (last == nullptr) return;
+    // The step of a deciding input says when it came.
+    teller.deciding().empty() ? teller.choose_received(Teller::Main, *last)
+                              : teller.choose_sent(Teller::Main, *last);
+}
+
+void tell_claim_of_entry(Teller& teller) {
+    const std::vector<LogIndex>& indexes = teller.subject().indexes;
+    if (indexes.empty()) return;
+    const LogIndex index = std::ranges::max(indexes);
+    const auto has_index = [&](const Moment& m) { return m.from <= index && index <= m.to; };
+    const Teller::Found appends = teller.find(Moment::Kind::Appends, has_index);
+    if (appends.empty()) return;
+    const Moment& made = **std::ranges::max_element(appends, {}, &Moment::term);
+    const auto names_it = [&](const Said& said) {
+        return said.words.find(phrase(":{} ", index)) != std::string::npos ||
+               said.words.find(phrase(":{}}}", index)) != std::string::npos;
+    };
+    std::set<std::string> of_leader;  // these kinds are no answers
+    for (const Said& said : teller.course().messages.all()) {
+        if (said.first < made.event || !names_it(said)) continue;
+        if (said.from.server == made.server) of_leader.insert(kind_of(said));
+        const auto has_it = [&](const Moment* m) {
+            return m->server == said.from.server && m->term == made.term;
         };
-        for (const Said* said : latest(teller, asks)) {
-            teller.choose_sent(Teller::Main, *said);
-            const auto logged = teller.course().last_logged.find(said->to.server);
-            if (logged == teller.course().last_logged.end() || logged->second.event < said->first) {
-                continue;
-            }
-            teller.choose(Teller::Main, logged->second, {logged->second.event, logged->first});
-        }
-        if (const Said* answer = last_answer(teller, client)) {
-            teller.choose_sent(Teller::Main, *answer);
-        }
+        if (said.to.server != made.server || said.term != made.term) continue;
+        const auto covers_it = [&](const Moment& m) {
+            return m.server == said.from.server && m.to >= index;
+        };
+        if (!teller.find(Moment::Kind::Loads, covers_it).empty()) continue;
+        if (of_leader.contains(kind_of(said)) || std::ranges::any_of(appends, has_it)) continue;
+        teller.add(Teller::Cause, {said.first, said.from.server},
+                   phrase("lacks entry {} of term {}, and sends {}: {}", index, made.term,
+                          words_of(said.to), said.words));
+        return;
     }
 }
 

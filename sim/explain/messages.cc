@@ -1,8 +1,6 @@
 // The digest of a message tells whether it was sent before.
 #include "sim/explain/messages.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -16,87 +14,21 @@ namespace {
 
 using SaidKind = Said::Kind;
 
-std::string entries_words(const EntryRange& entries) {
-    const LogIndex last = entries.last_index();
-    const Term term = entries[entries.size() - 1].term;
-    if (entries.size() == 1) return phrase("entry {} of term {}", last, term);
-    return phrase("entries {} to {} (t{})", entries.first_index(), last, term);
+SaidKind kind_of_message(const Message& message) {
+    if (const auto* append = std::get_if<AppendEntries>(&message))
+        return append->entries.empty() ? SaidKind::Sign : SaidKind::Log;
+    if (const auto* reply = std::get_if<AppendEntriesReply>(&message)) {
+        const bool is_sign = !reply->only_term() && reply->success && !reply->match_index;
+        return is_sign ? SaidKind::Sign : SaidKind::Log;
+    }
+    const auto is_one_of = [&]<class... Kinds>() {
+        return (std::holds_alternative<Kinds>(message) || ...);
+    };
+    if (is_one_of.operator()<InstallSnapshot, InstallSnapshotReply>()) return SaidKind::Snapshot;
+    return is_one_of.operator()<PreVote, PreVoteReply, RequestVote, RequestVoteReply, TimeoutNow>()
+               ? SaidKind::Election
+               : SaidKind::Other;
 }
-
-template <class Asking>
-std::string log_words(const Asking& m) {
-    return phrase("with a log up to ({}, t{})", m.last_log_index, m.last_log_term);
-}
-
-// What a server sends, as a noun: "server 1 sends server 2: a vote in term 3".
-struct Describe {
-    using Words = std::pair<SaidKind, std::string>;
-
-    Words operator()(const PreVote& m) const {
-        return {SaidKind::Election, phrase("PreVote for term {}, {}", m.term, log_words(m))};
-    }
-    Words operator()(const PreVoteReply& m) const {
-        return {
-            SaidKind::Election,
-            phrase("{} for term {}", m.granted ? "a pre-vote" : "no pre-vote", m.campaign_term)};
-    }
-    Words operator()(const RequestVote& m) const {
-        return {SaidKind::Election, phrase("RequestVote in term {}, {}{}", m.term, log_words(m),
-                                           m.transfer ? ", for a leadership transfer" : "")};
-    }
-    Words operator()(const RequestVoteReply& m) const {
-        return {SaidKind::Election,
-                phrase("{} in term {}", m.granted ? "a vote" : "no vote", m.term)};
-    }
-    Words operator()(const AppendEntries& m) const {
-        const std::string commit =
-            phrase("after ({}, t{}), commit index {}{}", m.prev_log_index, m.prev_log_term,
-                   m.leader_commit, m.gives_vote != 0 ? ", and its vote back" : "");
-        if (m.entries.empty()) {
-            return {SaidKind::Sign, phrase("a heartbeat of term {} {}", m.term, commit)};
-        }
-        return {SaidKind::Log, entries_words(m.entries) + " " + commit};
-    }
-    Words operator()(const AppendEntriesReply& m) const {
-        if (m.only_term()) return {SaidKind::Log, phrase("its term {}", m.term)};
-        if (m.success && !m.match_index) return {SaidKind::Sign, "an answer to a heartbeat"};
-        if (m.success) {
-            return {SaidKind::Log, phrase("an acknowledgement of its log up to entry {}{}",
-                                          m.match_index, m.no_vote != 0 ? ", without a vote" : "")};
-        }
-        return {SaidKind::Log, phrase("a rejection of entries after {}, with the hint {}",
-                                      m.rejected_index, m.hint_index)};
-    }
-    Words operator()(const InstallSnapshot& m) const {
-        const std::string snapshot = phrase("snapshot up to entry {}", m.meta.index());
-        if (m.data.size() == 0) {
-            return {SaidKind::Snapshot, "the question how much it has of the " + snapshot};
-        }
-        return {SaidKind::Snapshot,
-                phrase("{} of {} bytes of the {}", m.data.size(), m.meta.bytes, snapshot)};
-    }
-    Words operator()(const InstallSnapshotReply& m) const {
-        return {SaidKind::Snapshot, phrase("the answer that it has {} bytes of the snapshot up to "
-                                           "entry {}",
-                                           m.next_offset, m.index)};
-    }
-    Words operator()(const TimeoutNow& m) const {
-        return {SaidKind::Election, phrase("the request to campaign at once, in term {}", m.term)};
-    }
-    Words operator()(const ReadIndex&) const { return {SaidKind::Other, "ReadIndex"}; }
-    Words operator()(const ReadIndexReply& m) const {
-        return {SaidKind::Other, m.ok ? phrase("the read index {}", m.index) : "no read index"};
-    }
-    Words operator()(const ForwardProposal& m) const {
-        return {SaidKind::Other, phrase("commands of clients, {} in number", m.entries.size())};
-    }
-    Words operator()(const ForwardProposalReply& m) const {
-        return {SaidKind::Other, m.accepted ? phrase("the answer that it has appended a command as "
-                                                     "entry {}",
-                                                     m.index)
-                                            : "a refusal of a client's command"};
-    }
-};
 
 uint64_t digest_of(const ClientReply& reply) {
     return Digest()
@@ -116,12 +48,6 @@ MessageText::MessageText(const std::string& text) {
     constexpr std::string_view kArrow = " -> ";
     call = text.substr(0, text.find(kArrow));
     if (call != text) answer = text.substr(call.size() + kArrow.size());
-}
-
-std::string in_short(Duration span) {
-    const int64_t millis = span.nanos / 1'000'000;
-    return millis < 1000 ? fmt::format("{} ms", millis)
-                         : fmt::format("{}.{} s", millis / 1000, millis / 100 % 10);
 }
 
 Said& Messages::sent(uint64_t event, const Key& key, const std::function<Said()>& describe) {
@@ -157,11 +83,7 @@ Said* Messages::arrived(uint64_t event, const Key& key) {
 
 void Messages::on_send(uint64_t event, ServerId from, const Send& send) {
     sent(event, {{from, {}}, {send.to, {}}, wavetank::digest_of(send.message)}, [&] {
-        auto [kind, words] = std::visit(Describe(), send.message);
-        return Said{.kind = kind,
-                    .words = std::move(words),
-                    .asks_for_vote = std::holds_alternative<PreVote>(send.message) ||
-                                     std::holds_alternative<RequestVote>(send.message)};
+        return Said{.kind = kind_of_message(send.message), .words = words_of(send.message)};
     });
 }
 
@@ -171,10 +93,11 @@ const Said* Messages::on_arrival(uint64_t event, ServerId at, const Recv& recv) 
 
 const Said* Messages::on_request(uint64_t event, ServerId at, const ClientRequest& request) {
     Said& said = sent(event, {{{}, request.client}, {at, {}}, request.request}, [&] {
-        return Said{.kind = SaidKind::Request,
-                    .words = words_of_wish(request),
-                    .request = request.request,
-                    .command = {request.session, request.sequence}};
+        return Said{
+            .kind = request.kind == RequestKind::Status ? SaidKind::Sign : SaidKind::Request,
+            .words = words_of_wish(request),
+            .request = request.request,
+            .command = {request.session, request.sequence}};
     });
     if (said.came++ == 0) said.first_came = event;
     said.last_came = event;
@@ -198,8 +121,10 @@ void Messages::on_reply(uint64_t event, ServerId from, const ClientReply& reply)
 
 void Messages::on_send(uint64_t event, Instant now, const Bytes& message) {
     sent(event, {{message.from, {}}, {message.to, {}}, message.name}, [&] {
-        return Said{
-            .kind = SaidKind::Other, .words = "a message", .sent_at = now, .text = message.text};
+        return Said{.kind = SaidKind::Other,
+                    .words = message.text.empty() ? "a message" : message.text,
+                    .sent_at = now,
+                    .is_described = !message.text.empty()};
     });
 }
 
@@ -215,8 +140,6 @@ const Said* Messages::on_arrival(uint64_t event, Instant now, const Bytes& messa
     if (said == nullptr) return nullptr;
     said->came_in = terms_[message.to];
     said->age = now - *said->sent_at;
-    said->words = phrase("a message of {} ago", in_short(now - *said->sent_at));
-    if (said->term) said->words += phrase(", sent in term {}", said->term);
     return said;
 }
 

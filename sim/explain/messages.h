@@ -39,7 +39,7 @@ struct Said {
     Kind kind = Kind::Sign;
     Party from;
     Party to;
-    std::string words;   // what was sent: "entry 5 of term 2"; "a vote for term 2"; "get k1"
+    std::string words;   // what was sent: "TimeoutNow term 2"; "get k1"
     uint64_t first = 0;  // event in which it was sent; of a request: in which it arrived
     uint64_t last = 0;
     uint64_t times = 0;
@@ -58,10 +58,9 @@ struct Said {
     // was then. Zero: the library does not show it.
     std::optional<Instant> sent_at = {};
     Term term;
-    Term came_in = {};      // the term of its receiver, when it came last
-    std::string text = {};  // as its library describes it; may be empty
-    Duration age = {};      // when it came last
-    bool asks_for_vote = false;
+    Term came_in = {};          // the term of its receiver, when it came last
+    bool is_described = false;  // by its library, in `words`
+    Duration age = {};          // when it came last
     bool is_of_library() const { return sent_at.has_value(); }
 };
 
@@ -69,13 +68,10 @@ struct Said {
 // its kind, without its fields in braces.
 struct MessageText {
     explicit MessageText(const std::string& text);
-    bool repeats_call() const { return answer && call.ends_with('}'); }
 
     std::string call;
     std::optional<std::string> answer;
 };
-
-std::string in_short(Duration span);  // "12 ms", "3.1 s"
 
 class Messages {
  public:
