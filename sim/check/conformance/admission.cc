@@ -197,7 +197,7 @@ void AdmissionOracle::judge_proposal(const ServerStep& step, const ProposeDone& 
             facts += phrase(
                 "; {} bytes are uncommitted, it has {} more, and the limit is {}; no transfer is "
                 "under way",
-                step.now.uncommitted_bytes, bytes, options.uncommitted_limit());
+                step.now.uncommitted_bytes, bytes, options.uncommitted_bytes_max);
         }
     } else if (done.status == ProposeStatus::NotLeader && step.now.role == Role::Leader) {
         facts = "it leads";

@@ -97,12 +97,12 @@ void BoundOracle::leader_moved(const ServerShadow& server, const Observation& no
     }
     const uint64_t before = tree[last_before].bytes - bytes_up_to(server, server.memory.commit);
     const uint64_t after = last.bytes - bytes_up_to(server, server.memory.commit);
-    if (before == 0 || after <= server.options.uncommitted_limit()) return;
+    if (before == 0 || after <= server.options.uncommitted_bytes_max) return;
     findings_.report(kBounds,
                      "server {}, leader of term {}, had {} uncommitted bytes and accepted {} more; "
                      "the limit is {}",
                      server.id, now.current_term, before, after - before,
-                     server.options.uncommitted_limit());
+                     server.options.uncommitted_bytes_max);
 }
 
 bool BoundOracle::lately(const ServerShadow& server, const Moment& when, int64_t timeouts) const {

@@ -72,7 +72,7 @@ bool LeaderOracle::may_refuse_commands(const ServerStep& step, uint64_t bytes) c
         step.server.memory.log.last_index().value() - step.before.commit.value();
     return entries > step.server.options.open_proposals_max ||
            leaders_[step.server].transfer.ticket != 0 ||
-           (uncommitted > 0 && uncommitted + bytes > step.server.options.uncommitted_limit());
+           (uncommitted > 0 && uncommitted + bytes > step.server.options.uncommitted_bytes_max);
 }
 
 void LeaderOracle::on_send(const ServerShadow& from, const ServerShadow& to, const Send& send) {
@@ -289,7 +289,7 @@ void LeaderOracle::judge_backlog(const ServerStep& step, const Leader& leader) {
     const Duration age =
         saturated_difference(saturated(step.now.clock.local, step.now.log_clock_ahead),
                              step.now.log->entry_at(step.now.commit_index.next()).time);
-    if (age <= period && options.uncommitted_bytes_max > 0) return;
+    if (age <= period && options.large_bursts) return;
     uint64_t recent = 0;
     for (const Commits& commits : leader.commits) {
         const Duration since = step.server.memory.local_time - commits.last;
