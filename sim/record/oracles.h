@@ -222,7 +222,7 @@ inline constexpr OracleRule kOracleRules[] = {
     {kRecovery, RuleKind::Safety, RuleTopic::Disks,
      "After a crash, a server has what its disk held."},
     {kRefusals, RuleKind::Conformance, RuleTopic::Messages,
-     "A server refuses a request only for a valid reason."},
+     "A server refuses a request if it must, and only for a valid reason."},
     {kRefusedMessage, RuleKind::Safety, RuleTopic::Messages,
      "A server sends only messages that a correct server can send."},
     {kBounds, RuleKind::Conformance, RuleTopic::Messages,
