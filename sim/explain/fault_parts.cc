@@ -22,8 +22,8 @@ std::string words_of_fault(const Teller& teller, const Moment& m, bool of_severa
     const bool lasts = m.ended == Moment::kInForce;
     if (m.kind == Kind::Wiped) return of_several ? "lose their disks" : "loses its disk";
     if (m.kind == Kind::Down) {
-        const std::string crash = (of_several ? "crash" : "crashes") +
-                                  (m.words.empty() ? "" : ", which loses " + m.words);
+        std::string crash = (of_several ? "crash" : "crashes") +
+                            (m.words.empty() ? "" : ", which loses " + m.words);
         if (m.ended == 0) return crash;
         return phrase("{}; {} {}", crash, lasts ? "still down after" : "down for", time);
     }

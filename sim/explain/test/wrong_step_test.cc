@@ -53,7 +53,8 @@ class LibraryStory : public testing::Test {
         shows(server, {Role::Candidate, 3, server, log});
         shows(server, {Role::Leader, 3, server, log});
     }
-    std::string story(std::string_view rule, Subject subject = {{ServerId(2)}, {}, {Term(3)}}) {
+    std::string story(std::string_view rule,
+                      const Subject& subject = {{ServerId(2)}, {}, {Term(3)}}) {
         const Finding finding{.oracle = std::string(rule), .event = event_, .subject = subject};
         std::string text;
         for (const Fact& row : rows_of(steps_of(moments_.all(), &finding)))
