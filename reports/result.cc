@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <span>
 
@@ -28,6 +29,7 @@ constexpr int kFailLines = 22;
 constexpr std::size_t kPassLinesOfLibrary = 7;
 constexpr std::size_t kTableColumnsInLog = 100;
 constexpr std::size_t kEvidenceLinesMax = 6;
+constexpr std::size_t kEvidenceLinesMin = 2;  // of a crash: its time and its place
 constexpr std::size_t kOtherCausesMax = 2;
 constexpr std::size_t kRemarkLinesMax = 4;
 constexpr std::size_t kFailureLinesOnScreen = 4;
@@ -49,7 +51,9 @@ std::string paragraph(std::string_view text, std::size_t width) {
 }
 
 // What an oracle has found, and when. `is_told`: a line FAILED has the first line of its message.
-std::string finding_text(const Finding& finding, bool is_told, std::size_t width) {
+// It has about `lines_max` lines, but always that first line.
+std::string finding_text(const Finding& finding, bool is_told, std::size_t width,
+                         std::size_t lines_max) {
     const std::string message = printable(finding.message);
     const std::vector<std::string_view> said = lines_of(message);
     std::string where = finding.oracle;
@@ -59,6 +63,7 @@ std::string finding_text(const Finding& finding, bool is_told, std::size_t width
     }
     if (!is_told) where += ": " + std::string(said.empty() ? "no message" : said[0]);
     std::vector<std::string> lines = wrapped(where, width);
+    lines_max = std::max(lines_max, std::min(lines.size(), kEvidenceLinesMax));
     // The place of a deadlock says more than its story, and the story more than the servers'
     // states.
     const bool has_states = (finding.oracle == kLivenessRule || finding.oracle == kServiceRule) &&
@@ -66,7 +71,7 @@ std::string finding_text(const Finding& finding, bool is_told, std::size_t width
     // Further lines are a table or a log, so they are not wrapped.
     for (std::size_t i = 1; i < said.size() && !has_states; ++i) lines.emplace_back(said[i]);
     const bool has_places = finding.site == kDeadlockSite || finding.oracle == kTesterRule;
-    const std::size_t most = kEvidenceLinesMax * (has_places ? 2 : 1);
+    const std::size_t most = has_places ? kEvidenceLinesMax * 2 : lines_max;
     std::string out;
     for (std::size_t i = 0; i < std::min(lines.size(), most); ++i) {
         out += fmt::format("{}{}\n", kIndent, lines[i]);
@@ -85,9 +90,8 @@ std::string facts_text(const std::vector<Fact>& facts, std::size_t width) {
     return out;
 }
 
-// The facts of the finding that the story lacks, and the story. `is_tight`: only the facts that a
-// library has added, such as where its threads wait, and those of a crash.
-std::string story_text(const RunRecord& record, std::size_t width, bool is_tight) {
+// The facts of the finding that the story lacks.
+std::vector<Fact> facts_beside_story(const RunRecord& record) {
     const Finding* finding = main_finding(record);
     std::vector<Fact> facts = finding == nullptr ? std::vector<Fact>() : finding->facts;
     std::erase_if(facts, [&](const Fact& fact) {
@@ -98,13 +102,10 @@ std::string story_text(const RunRecord& record, std::size_t width, bool is_tight
         const bool is_stuck = kind_of(finding->oracle) == RuleKind::Liveness;
         if (fact.who == "note" || died(record) || (is_stuck && fact.subject.servers.empty()))
             return false;
-        if (is_tight && !record.story.empty()) return true;
         return std::ranges::count(record.story, fact.event, &Fact::event) > 0 &&
                std::ranges::count(finding->facts, fact.event, &Fact::event) == 1;
     });
-    if (record.story.empty()) return facts_text(facts, width);
-    return fmt::format("{}{}how it came about:\n{}", facts_text(facts, width), kIndent,
-                       facts_text(record.story, width));
+    return facts;
 }
 
 std::string commands_text(const std::vector<NextCommand>& commands) {
@@ -361,11 +362,42 @@ std::string failing_files_text(const Session& session, std::span<const Cause> ca
     return out;
 }
 
+// The finding, the scenario's steps, the facts and the story. The story is never cut. Where
+// `room_beside` is negative, the last facts give way first, except notes, and then the finding.
+std::string fitted_middle(const RunRecord& record, bool is_told, const ResultStyle& style,
+                          const std::function<int(const std::string&)>& room_beside) {
+    const std::size_t width = style.columns - kIndent.size();
+    const std::size_t table_width = style.is_log ? kTableColumnsInLog - kIndent.size() : width;
+    const Finding* finding = main_finding(record);
+    const std::string story = record.story.empty()
+                                  ? ""
+                                  : fmt::format("{}how it came about:\n{}", kIndent,
+                                                facts_text(record.story, table_width));
+    std::vector<Fact> facts = facts_beside_story(record);
+    for (std::size_t lines = kEvidenceLinesMax;;) {
+        const std::string top =
+            finding == nullptr ? "" : finding_text(*finding, is_told, width, lines);
+        const std::string bottom = facts_text(facts, table_width) + story;
+        const auto room =
+            static_cast<std::size_t>(std::clamp(room_beside(top + bottom) - 1, kStepLinesMin,
+                                                style.is_log ? kFailLines : kStepLinesOnScreen));
+        const std::string text =
+            top + indented(steps_table(record, {table_width, room}), kIndent) + bottom;
+        if (room_beside(text) >= 0 || story.empty()) return text;
+        const auto last = std::find_if(facts.rbegin(), facts.rend(),
+                                       [](const Fact& fact) { return fact.who != "note"; });
+        if (last != facts.rend()) {
+            facts.erase(std::prev(last.base()));
+        } else if (lines-- == kEvidenceLinesMin) {
+            return text;
+        }
+    }
+}
+
 // The whole result, from the lines of its `head` to those of its `notes` and its commands.
 std::string failed_text(const Session& session, const std::vector<Cause>& causes,
                         const ResultStyle& style, const std::string& head, std::string notes) {
     const std::size_t width = style.columns - kIndent.size();
-    const std::size_t table_width = style.is_log ? kTableColumnsInLog - kIndent.size() : width;
     const RunEntry& run = *causes[0].runs[0];
     const Finding* finding = main_finding(run.record);
     std::vector<FailedSeeds> failed;
@@ -378,26 +410,20 @@ std::string failed_text(const Session& session, const std::vector<Cause>& causes
         notes.insert(0, failure_lines(failed, style.is_log ? SIZE_MAX : kFailureLinesOnScreen));
     if (causes[0].runs.size() > 1 || (session.runs.size() > 1 && !is_sole))
         before += paragraph(runs_of(causes[0]), width);
-    if (finding != nullptr) {
-        const bool is_told = is_sole && failed[0].message == first_line_of(finding->message);
-        before += finding_text(*finding, is_told, width);
-    }
+    const bool is_told =
+        finding != nullptr && is_sole && failed[0].message == first_line_of(finding->message);
     const std::string commands = commands_text(two_commands(session, run, style.is_explained));
     const std::string others =
         is_of_recordings(session)
             ? checks_of_recordings(run.record, width)
             : other_causes_text(session, std::span(causes).subspan(1), style.is_log);
-    const auto room_beside = [&](const std::string& story) {
-        const std::size_t taken = screen_lines(before + story + "\n" + commands + notes,
+    const auto room_beside = [&](const std::string& middle) {
+        const std::size_t taken = screen_lines(before + middle + commands + notes,
                                                style.is_log ? SIZE_MAX / 2 : style.columns);
         return kFailLines - static_cast<int>(taken);
     };
-    std::string story = story_text(run.record, table_width, false);
-    if (room_beside(story) < 0) story = story_text(run.record, table_width, true);
-    const auto room = static_cast<std::size_t>(std::clamp(
-        room_beside(story), kStepLinesMin, style.is_log ? kFailLines : kStepLinesOnScreen));
-    return before + indented(steps_table(run.record, {table_width, room}), kIndent) + story +
-           (room_beside(story) < 0 ? "" : "\n") +
+    const std::string middle = fitted_middle(run.record, is_told, style, room_beside);
+    return before + middle + (room_beside(middle) > 0 ? "\n" : "") +
            (others.empty() ? notes + commands : commands + "\n" + others + notes);
 }
 

@@ -89,6 +89,23 @@ TEST(Result, AFactThatTheStoryHasIsNotRepeated) {
     EXPECT_THAT(text, Not(HasSubstr("another content")));
 }
 
+TEST(Result, FactsAndTheOutputOfACrashGiveWayToTheStory) {
+    Session session;
+    session.planned = 1;
+    RunEntry entry = run_entry("storm", 1, Verdict::Fail);
+    entry.record.findings = {finding("crash", Verdict::Fail, "panic\nin f\n1\n2\n3\n4\n5\n6")};
+    std::vector<Fact>& facts = entry.record.findings[0].facts;
+    facts.assign(8, {"server 1", "a goroutine waits", 553});
+    facts.push_back({"note", "it opens a real socket", 0});
+    entry.record.story.assign(11, {"server 2", "does something", 500});
+    add_run(session, std::move(entry));
+    complete(session, {});
+    const std::string text = result_text(session, {.is_log = true});
+    EXPECT_LE(lines_of(text).size(), 22u) << text;
+    EXPECT_THAT(text, testing::AllOf(HasSubstr("in f\n"), HasSubstr("real socket")));
+    EXPECT_THAT(lines_of(text), testing::Contains(HasSubstr("does something")).Times(11));
+}
+
 TEST(Result, ALogHasEveryCause) {
     Session session = failing_session();
     session.runs[1].record.findings[0].oracle = "vote truth";

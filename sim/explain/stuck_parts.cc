@@ -305,8 +305,11 @@ void tell_position(Teller& teller, Teller::Weight weight, ServerId server) {
         state.members.voters().size() >= states.size() && state.members.is_voter(server);
     if (!state.only_applied &&
         ((!is_usual && !state.members.all().empty()) || std::ranges::any_of(states, differs))) {
-        words += phrase(", {} the voters {}", state.members.is_voter(server) ? "with" : "not among",
-                        state.members.to_string());
+        words += state.members.all().empty()
+                     ? ", and knows no voters"
+                     : phrase(", {} the voters {}",
+                              state.members.is_voter(server) ? "with" : "not among",
+                              state.members.to_string());
     }
     words += words_of_silence(teller, server, state);
     if (course.open_writes.contains(server) && !course.open_writes.at(server).empty()) {

@@ -61,6 +61,7 @@ failure() {
         cp "$systems/libstudent_$bug.so" libraft.so
         rm -rf failures
         on_screen 1 run --swarm --system ./libraft.so --seeds 1..200 -j1 --stop-on-failure --out failures
+        has_at_most 22
         # The story has the other 11 of 22 lines. A blank line is only there if it fits.
         sed -i '/how it came about/,${/^        /d;/^$/d}' out
         has_at_most 11
