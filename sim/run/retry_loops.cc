@@ -12,13 +12,16 @@ namespace {
 
 constexpr uint64_t kMessagesPerLook = 128;
 constexpr uint64_t kMessagesOfLoop = 4096;
+constexpr int64_t kMessagesPerHeartbeatMax = 4;  // that timers explain
 constexpr std::size_t kSeenMax = 16;
 constexpr std::size_t kDescriptionBytesMax = 100;
 
 }  // namespace
 
 RetryLoops::RetryLoops(const Setup& setup, World& world)
-    : world_(world), delay_(setup.options.election_timeout_min / 32) {
+    : world_(world),
+      delay_(setup.options.election_timeout_min / 32),
+      heartbeat_interval_(setup.options.heartbeat_interval) {
     const RoundTrip trip = slowest_round_trip(setup);
     if (trip.link > delay_ || trip.queue > Duration()) delay_ = {};
     const Capabilities& can = world.node(0).capabilities();
@@ -84,9 +87,13 @@ void RetryLoops::follow(bool may_delay) {
     for (Pair& pair : pairs_) {
         const uint64_t sent = messages(pair);
         if (sent - pair.at_look < kMessagesPerLook) continue;
-        pair.at_look = sent;
+        const auto count = static_cast<int64_t>(sent - std::exchange(pair.at_look, sent));
+        const Duration took = world_.now() - std::exchange(pair.looked, world_.now());
+        const bool is_calm =
+            !pair.is_loop && took > heartbeat_interval_ * count / kMessagesPerHeartbeatMax;
         const Progress progress = progress_of(pair);
-        if (std::exchange(pair.progress, progress) != progress || has_new_message(pair)) {
+        if (std::exchange(pair.progress, progress) != progress || is_calm ||
+            has_new_message(pair)) {
             start_again(pair);
         } else if (!pair.is_loop && sent - pair.at_change >= kMessagesOfLoop) {
             pair.is_loop = true;

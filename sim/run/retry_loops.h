@@ -43,6 +43,7 @@ class RetryLoops {
         // Messages on the link, in both directions:
         uint64_t at_change = 0;
         uint64_t at_look = 0;
+        Instant looked = {};
         std::set<std::string> seen = {};  // descriptions of the last few messages
         bool is_loop = false;
         bool is_delayed = false;
@@ -55,6 +56,7 @@ class RetryLoops {
 
     World& world_;
     Duration delay_;  // zero: the links are slow enough
+    const Duration heartbeat_interval_;
     std::vector<Pair> pairs_;
     bool has_delayed_ = false;
     bool has_stopped_ = false;

@@ -28,6 +28,10 @@ retry_loop() {
     ends 1 "${run[@]}" --set liveness.caught_up_within=6s
     says '\(event 1[0-9]{5}\)'
 
+    # Heartbeats alone are no loop, however many they are.
+    ends 1 run --swarm --seeds 1..30 --jobs 1 --details --system "$systems/libstudent_that_keeps_leading.so"
+    is_silent_on 'without progress'
+
     RETRIES=timer ends 0 "${run[@]}"
     RETRIES=pieces ends 0 "${run[@]}"
     RETRIES=data ends 0 "${run[@]}"
