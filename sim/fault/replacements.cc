@@ -116,7 +116,10 @@ bool Replacements::go_on(Job& job) {
     const auto leader = current_leader(world_);
     if (!leader) return false;
     const Configuration& now = world_.node(*leader).facts().members;
-    if (now.joint() || (job.returns && !now.contains(world_.node(job.position).id()))) return false;
+    const bool is_missing = job.returns && !now.contains(world_.node(job.position).id());
+    // It may be a member only in its own log, by an entry that its leader has lost.
+    if (is_missing && looks_after_all_ && is_fit(job.position)) ask(job, true);
+    if (now.joint() || is_missing) return false;
     SOMETIMES("a server with a damaged disk is replaced");
     world_.on_replaced(job.position);
     return true;
