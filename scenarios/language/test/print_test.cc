@@ -29,7 +29,8 @@ void expect_round_trip(const Setup& setup) {
 
 TEST(Print, AWrittenLimitAllowsLargeBurstsEvenWithItsUsualValue) {
     const auto allows = [](const std::string& text) {
-        const std::string printed = print_scenario(parse_scenario(text, "written").value());
+        const std::string printed =
+            print_scenario(parse_scenario("story: 'x' " + text, "written").value());
         return parse_scenario(printed, "printed").value().options.large_bursts;
     };
     EXPECT_TRUE(allows("options { uncommitted_bytes_max: 64 MiB }"));
