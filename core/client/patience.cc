@@ -37,6 +37,9 @@ void PatientProcess::resume_due(Instant now) {
 bool PatientLane::await_turn(const ClientRequest& request, const Wait& wait) {
     leave_window();
     kind_ = request.kind;
+    const bool is_repeated = std::exchange(request_, request.request) == request.request;
+    has_other_copy_ = is_repeated && (has_other_copy_ || is_awaited_);
+    is_awaited_ = false;
     // A watch may stay unanswered for long, so it must not take the room of other queries.
     const bool is_query = request.kind == RequestKind::Query && request.known_answer == 0;
     if (!is_query && request.kind != RequestKind::Command) return true;
@@ -51,12 +54,14 @@ bool PatientLane::await_turn(const ClientRequest& request, const Wait& wait) {
         if (!has_stayed) {
             host_.refuse(ReplyStatus::NotLeader, ServerId());
         } else if (!host_.has_reply() && host_.now() >= wait.give_up) {
-            // The lane's next request must not go to another server.
-            host_.refuse(ReplyStatus::Busy, wait.server);
+            // If it still leads, the lane's next request must not go to another server.
+            server.leads ? host_.refuse(ReplyStatus::Busy, wait.server)
+                         : host_.refuse(ReplyStatus::NotLeader, ServerId());
         }
         if (host_.has_reply()) return false;
     }
     window_ = &window;
+    is_awaited_ = true;
     server_ = wait.server;
     bytes_ = request.body.size();
     sent_at_ = host_.now();
@@ -94,7 +99,8 @@ bool PatientLane::stay(const Wait& wait, const PatientProcess::Window* window, b
 
 void PatientLane::on_reply(const ClientReply& reply) {
     if (window_ == nullptr) return;
-    if (reply.status == ReplyStatus::Ok)
+    is_awaited_ = reply.status == ReplyStatus::Unknown;
+    if (reply.status == ReplyStatus::Ok && !has_other_copy_)
         window_->on_success(bytes_, host_.now(), host_.now() - sent_at_, reply.body.size());
     // The request keeps its room while it pauses for a busy leader. Otherwise the next would
     // follow.

@@ -92,6 +92,10 @@ class PatientLane {
     ServerId server_;
     uint64_t bytes_ = 0;
     Instant sent_at_;
+    // Of the newest request.
+    uint64_t request_ = 0;
+    bool is_awaited_ = false;      // its last copy has no answer
+    bool has_other_copy_ = false;  // an earlier copy has none either, so a reply may be to that one
 };
 
 }  // namespace wavetank

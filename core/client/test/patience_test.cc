@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -19,8 +20,11 @@ class FakeHost final : public PatientLane::Host {
     explicit FakeHost(PatientProcess& patience) : patience_(patience) {}
     Instant now() override { return clock; }
     bool has_reply() const override { return refusal.has_value(); }
-    void wait_for_reply(Instant deadline) override { clock = deadline; }
-    void resume() override {}
+    void wait_for_reply(Instant deadline) override {
+        if (on_wait) on_wait();
+        clock = deadline;
+    }
+    void resume() override { on_resume(); }
     void refuse(ReplyStatus status, ServerId) override { refusal = status; }
     void ask_status(ServerId server, bool is_overdue) override {
         overdue.push_back(is_overdue);
@@ -28,6 +32,8 @@ class FakeHost final : public PatientLane::Host {
         patience_.on_reply(server, {.leader = ServerId(clock < leads_until ? 1 : 2)}, clock);
     }
 
+    std::function<void()> on_wait;
+    std::function<void()> on_resume;
     Instant clock = kStart;
     Instant answers_until = Instant::never();
     Instant leads_until = Instant::never();
@@ -89,6 +95,38 @@ TEST_F(PatienceTest, AFollowerThatCarriesOutOtherCommandsIsNotLeft) {
     other_.on_reply({.leader = ServerId(2)});
     host_.clock = kStart;
     EXPECT_EQ(stays(), milliseconds(1500));
+}
+
+TEST_F(PatienceTest, ALateAnswerOfAnotherServerIsNoSign) {
+    host_.leads_until = kStart;
+    const ClientRequest command = request(RequestKind::Command);
+    ASSERT_TRUE(other_.await_turn(command, {ServerId(2), kWait.patience, kWait.give_up}));
+    ASSERT_TRUE(other_.await_turn(command, kWait));
+    host_.clock = kStart + milliseconds(500);
+    other_.on_reply({.leader = ServerId(2)});
+    host_.clock = kStart;
+    EXPECT_EQ(stays(), seconds(1));
+}
+
+TEST_F(PatienceTest, AServerThatDoesNotLeadIsNotCalledBusy) {
+    host_.leads_until = kStart;
+    ASSERT_TRUE(other_.await_turn(request(RequestKind::Command, 1000), kWait));
+    EXPECT_FALSE(lane_.await_turn(request(RequestKind::Command),
+                                  {kServer, seconds(1), kStart + milliseconds(600)}));
+    EXPECT_EQ(host_.refusal, ReplyStatus::NotLeader);
+}
+
+TEST_F(PatienceTest, ALaneIsResumedWhenItsTurnComes) {
+    for (const RequestKind kind : {RequestKind::Command, RequestKind::Query}) {
+        struct Resumed {};
+        host_.on_resume = [] { throw Resumed(); };
+        host_.on_wait = [&] {
+            other_.leave_window();
+            EXPECT_THROW(patience_.resume_due(host_.clock), Resumed);
+        };
+        ASSERT_TRUE(other_.await_turn(request(kind, 1000), kWait));
+        EXPECT_TRUE(lane_.await_turn(request(kind), kWait));
+    }
 }
 
 TEST_F(PatienceTest, ACommandWithoutRoomIsNeverSent) {

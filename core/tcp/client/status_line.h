@@ -2,9 +2,11 @@
 //
 // The question goes over the lanes' connection, because TCP notices a dead connection only if
 // something is sent. There it may wait behind large requests. So if an answer is overdue, questions
-// also go over a second connection for a while.
+// also go over a second connection for a while. Its answers count only for a limited time, because
+// the first connection may be stuck.
 #pragma once
 
+#include <algorithm>
 #include <utility>
 
 #include "core/client/patience.h"
@@ -25,12 +27,15 @@ class StatusLine final : private Pipe::User {
     // A question that is not accepted is like one without an answer.
     void ask(Pipe& lanes, bool is_overdue) {
         (void)lanes.ask({.client = client_, .request = 1, .kind = RequestKind::Status});
+        unanswered_since_ = std::min(unanswered_since_, now_);
         if (is_overdue) needed_until_ = now_ + kKeptOpen;
         if (needed_until_ == Instant::never()) return;
         (void)second_.ask(
             {.client = ClientId(client_.value() + 1), .request = 1, .kind = RequestKind::Status});
         second_.flush();
     }
+    // The lanes' connection has got data, or is lost.
+    void on_news_of_lanes() { unanswered_since_ = Instant::never(); }
     void tick() {
         if (now_ >= needed_until_) close();
     }
@@ -42,9 +47,11 @@ class StatusLine final : private Pipe::User {
 
  private:
     static constexpr Duration kKeptOpen = seconds(10);
+    static constexpr Duration kSilenceMax = seconds(5);  // of the lanes' connection
 
     void on_data(ServerId server, const ClientReply* reply) override {
-        if (reply != nullptr) patience_.on_reply(server, *reply, now_);
+        if (reply != nullptr && now_ - kSilenceMax < unanswered_since_)
+            patience_.on_reply(server, *reply, now_);
     }
     void on_reply(ClientReply) override {}
     void on_lost(ServerId, bool) override {}
@@ -52,7 +59,8 @@ class StatusLine final : private Pipe::User {
     const ClientId client_;
     PatientProcess& patience_;
     const Instant& now_;
-    Instant needed_until_ = Instant::never();  // never: there is no second connection
+    Instant needed_until_ = Instant::never();      // never: there is no second connection
+    Instant unanswered_since_ = Instant::never();  // the oldest question on the lanes' connection
     Pipe second_;
 };
 

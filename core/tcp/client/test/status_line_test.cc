@@ -69,6 +69,16 @@ TEST(StatusLine, ASecondConnectionShowsThatTheLeaderLives) {
     EXPECT_EQ(leader.copies.size(), 1U);
 }
 
+TEST(StatusLine, ASecondConnectionDoesNotKeepARequestOnAStuckOneForEver) {
+    int copies = 0;
+    ScriptedServer server(
+        [&](ScriptedServer& self, std::size_t from, const ClientRequest& request) {
+            if (from != 0 || (request.kind == RequestKind::Command && ++copies == 2))
+                self.reply(from, request, ReplyStatus::Ok);
+        });
+    EXPECT_EQ(call(server, {}).answered, 1);
+}
+
 TEST(StatusLine, ASilentServerGetsOnlyABurstAndTheOtherCommandsHaveNoEffect) {
     int received = 0;
     ScriptedServer server([&](ScriptedServer&, std::size_t, const ClientRequest&) { ++received; });
