@@ -20,6 +20,8 @@ namespace {
 constexpr std::string_view kKvPrefix = "/v1/kv/";
 constexpr std::string_view kQueryPrefix = "/v1/query/";
 constexpr const char* kMayHave = "it may have taken effect, or may still do so";
+constexpr const char* kNothingWithKey =
+    "An earlier request with this Idempotency-Key may still take effect, but this one did nothing";
 constexpr const char* kWithKey =
     "Repeat it with the same Idempotency-Key: it will be executed only once";
 constexpr const char* kWithoutKey = "With an Idempotency-Key it could be repeated safely";
@@ -277,11 +279,12 @@ void Routes::no_reply(ClientSession& session, bool reads, const std::string& req
                       const Done& done) {
     if (const auto refused = refusal_by_cluster(session)) return done(*refused);
     const std::string patience = to_string(setup_.operation_timeout);
+    const std::string nothing = request_id.empty() ? "Nothing was done" : kNothingWithKey;
     if (session.met_overload() && (reads || session.had_no_effect())) {
         ++overloaded_;
-        done(unavailable(fmt::format(
-            "Nothing was done: the cluster is overloaded, and had no room for this within {}",
-            patience)));
+        done(unavailable(
+            fmt::format("{}: the cluster is overloaded, and had no room for this within {}",
+                        nothing, patience)));
     } else if (reads) {
         refuse(fmt::format("No answer within {}", patience), done);
     } else if (session.name().sequence == 0) {
@@ -291,7 +294,7 @@ void Routes::no_reply(ClientSession& session, bool reads, const std::string& req
         done(unavailable(
             "Nothing was done: the cluster had ended the gateway's session; ask again"));
     } else if (session.had_no_effect()) {
-        refuse(fmt::format("Nothing was done: no server accepted this within {}", patience), done);
+        refuse(fmt::format("{}: no server accepted this within {}", nothing, patience), done);
     } else {
         done(refusal(
             504,

@@ -64,6 +64,7 @@ TEST_F(OverloadTest, AWriteThatFoundNoLeaderGets503) {
     const auto put = caller.call("PUT", "/v1/kv/k", "v", {{"Idempotency-Key", "a"}});
     EXPECT_EQ(put.status, 503U);
     EXPECT_THAT(put.error(), testing::HasSubstr("no server accepted this"));
+    EXPECT_THAT(put.error(), testing::HasSubstr("An earlier request with this Idempotency-Key"));
 }
 
 }  // namespace
