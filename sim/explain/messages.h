@@ -79,6 +79,8 @@ class Messages {
     const Said* acknowledgement(const CommandName& command) const;
     // In the order of first sending.
     const std::deque<Said>& all() const { return all_; }
+    // "at least " if older messages are forgotten, so that a count may be too low.
+    const char* bound_of_counts() const { return forgotten_ > 0 ? "at least " : ""; }
 
     void on_send(uint64_t event, ServerId from, const Send& send);
     // These two return the item; null if it is forgotten.

@@ -71,7 +71,8 @@ void tell_repeats(Teller& teller, Teller::Weight weight, const Repeats& repeats)
 
     const char* fate = repeats.came == 0 ? "; none arrives now" : "";
     teller.add(weight, {said.last, said.from.server},
-               phrase("sends {}: {} ({} times {}{})", words_of(said.to), said.words,
+               phrase("sends {}: {} ({}{} times {}{})", words_of(said.to), said.words,
+                      teller.course().messages.bound_of_counts(),
                       same ? repeats.equal : repeats.sent, same ? "the same" : "alike", fate));
 }
 

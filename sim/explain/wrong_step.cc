@@ -3,6 +3,8 @@
 // does, and must concern the terms or entries of the finding: no mark is better than a wrong one.
 #include <algorithm>
 #include <optional>
+#include <regex>
+#include <set>
 #include <span>
 
 #include "sim/explain/teller.h"
@@ -17,11 +19,23 @@ struct WrongStep {
     std::string what;
     std::string why;
     const Said* sent = nullptr;  // if it is this message, and not the transition that it has caused
+    bool is_proved = true;       // otherwise a false message may have misled the server
 };
 
 bool is_newer(const ShownState& one, const ShownState& other) {
     return one.last_term &&
            std::pair(one.last_term, one.last) > std::pair(other.last_term, other.last);
+}
+
+// The numbers in the words of a message, except a commit index.
+std::multiset<uint64_t> numbers_in(const Said& said) {
+    static const std::regex kNumber(R"(([Cc]ommit[A-Za-z_]*[ :=]*)?(\d{1,18}))");
+    std::multiset<uint64_t> numbers;
+    for (auto each = std::sregex_iterator(said.words.begin(), said.words.end(), kNumber);
+         each != std::sregex_iterator(); ++each) {
+        if (!(*each)[1].matched) numbers.insert(std::stoull((*each)[2]));
+    }
+    return numbers;
 }
 
 // The transition in which the term was won; null if there is none.
@@ -41,19 +55,33 @@ bool happened(const Teller& teller, Kind kind, ServerId server, uint64_t begin, 
     return !teller.find(kind, is_it).empty();
 }
 
-// Paper 5.4.1. The log of a candidate does not change until it wins.
+// Paper 5.4.1. The log of a candidate does not change until it wins. The voter is to blame only if
+// the request has told the truth about it.
 std::optional<WrongStep> vote_for_older_log(const Teller& teller, const Transition& t) {
     const bool votes = t.after.vote != t.before.vote || t.after.term != t.before.term;
     if (t.restart || !votes || !t.after.vote || t.after.vote == t.server) return {};
     const Transition* win = win_of(teller, t.after.term);
     if (win == nullptr || win->server != t.after.vote || win->event < t.event) return {};
-    const ShownState& candidate = win->before;
-    if (candidate.role != Role::Candidate || candidate.term != t.after.term) return {};
+    const std::vector<Transition>& all = teller.course().inputs.transitions();
+    const auto campaign = std::ranges::find_if(all, [&](const Transition& each) {
+        return each.server == win->server && each.after.term == t.after.term &&
+               each.after.role == Role::Candidate;
+    });
+    if (campaign == all.end()) return {};
+    const ShownState& candidate = campaign->after;
     if (candidate.last && !candidate.last_term) return {};
     if (!is_newer(t.before, candidate) || !is_newer(t.after, candidate)) return {};
+    std::multiset<uint64_t> truth{t.after.term.value(), candidate.last.value(),
+                                  candidate.last_term.value()};
+    truth.erase(0);  // descriptions may leave it out
+    const auto tells_truth = [&](const Said& said) {
+        return said.from.server == win->server && said.to.server == t.server && said.came > 0 &&
+               said.first_came <= t.event && std::ranges::includes(numbers_in(said), truth);
+    };
     return WrongStep{phrase("votes for server {} in term {}", win->server, t.after.term),
                      phrase("its own log is newer: it ends at {}, and server {}'s at {}",
-                            words_of_log_end(t.after), win->server, words_of_log_end(candidate))};
+                            words_of_log_end(t.after), win->server, words_of_log_end(candidate)),
+                     nullptr, std::ranges::any_of(teller.course().messages.all(), tells_truth)};
 }
 
 // Paper, figure 2: term and vote are persistent. Requires a finding which shows that others knew
@@ -125,10 +153,19 @@ std::optional<WrongStep> removal_without_conflict(const Teller& teller, const Tr
     if (t.input.peer && t.input.peer != win->server)
         return message_of_false_leader(teller, t, win->server);
     const bool loads = happened(teller, Kind::Loads, t.server, t.input.number, t.event);
+    // A message that names a removed entry may have claimed a conflict.
+    const auto claims_none = [&](const Said& said) {
+        if (said.to.server != t.server || said.last_came != t.input.number) return false;
+        const std::multiset<uint64_t> numbers = numbers_in(said);
+        return !numbers.empty() && std::ranges::none_of(numbers, [&](uint64_t number) {
+            return number != had.term.value() && is_removed(LogIndex(number));
+        });
+    };
     return WrongStep{
         phrase("{}cuts its log back from {} to {}", loads ? "loads a snapshot, and " : "",
                words_of_log_end(had), words_of_log_end(t.after)),
-        phrase("there is no conflict: its leader, server {}, has these entries, too", win->server)};
+        phrase("there is no conflict: its leader, server {}, has these entries, too", win->server),
+        nullptr, loads || std::ranges::any_of(teller.course().messages.all(), claims_none)};
 }
 
 std::optional<WrongStep> judge(const Teller& teller, const Transition& t, std::string_view oracle) {
@@ -150,7 +187,8 @@ void tell(Teller& teller, const Transition& t, const WrongStep& wrong) {
     } else if (!t.restart && !teller.has({t.input.number, t.server})) {
         teller.add(Teller::Cause, {t.input.number, t.server}, t.input.words);
     }
-    teller.add(Teller::Wrong, place, wrong.what).wrong = wrong.why;
+    const std::string what = wrong.is_proved ? wrong.what : wrong.what + ", although " + wrong.why;
+    teller.add(Teller::Wrong, place, what).wrong = wrong.is_proved ? wrong.why : "";
 }
 
 }  // namespace
@@ -167,7 +205,10 @@ void tell_wrong_step(Teller& teller, std::string_view oracle) {
     }
     if (oracle != kStateMachineSafety && oracle != kEqualityRule) return;
     for (const auto& [server, wrong] : teller.course().misapplied) {
-        if (!teller.names(server)) continue;
+        const std::vector<LogIndex>& indexes = teller.subject().indexes;
+        const bool follows_harm =
+            !indexes.empty() && wrong.first.subject.indexes.at(0) > std::ranges::max(indexes);
+        if (!teller.names(server) || follows_harm) continue;
         teller.choose(Teller::Wrong, wrong.first, {wrong.first.event, server}).wrong = wrong.second;
         return;
     }

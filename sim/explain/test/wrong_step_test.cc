@@ -49,6 +49,12 @@ class LibraryStory : public testing::Test {
         moments_.on_event(TraceEvent{.topic = TraceTopic::Sends, .gist = text});
         moments_.on_library_send(ServerId(from), ServerId(to), event_);
     }
+    // `to` gets this message of `from`, and then shows the state.
+    void gets(uint32_t to, uint32_t from, const std::string& text, const Shown& state) {
+        sends(from, to, text);
+        shows(to, state, from);
+        moments_.on_library_arrival(ServerId(to), ServerId(from), event_ - 1);
+    }
     void wins_term_3(uint32_t server, const std::vector<uint64_t>& log) {
         shows(server, {Role::Candidate, 3, server, log});
         shows(server, {Role::Leader, 3, server, log});
@@ -69,10 +75,22 @@ class LibraryStory : public testing::Test {
 
 TEST_F(LibraryStory, MarksAVoteForAnOlderLog) {
     shows(2, {Role::Follower, 2, 0, {1, 2}});
-    shows(2, {Role::Follower, 3, 1, {1, 2}});
-    wins_term_3(1, {1, 1, 1});
+    shows(1, {Role::Follower, 2, 0, {1, 1, 1, 1}});
+    shows(1, {Role::Candidate, 3, 1, {1, 1, 1, 1}});
+    gets(2, 1, "Vote{term:3 index:4 log_term:1}", {Role::Follower, 3, 1, {1, 2}});
+    shows(1, {Role::Candidate, 3, 1, {1, 1, 1, 1, 3}});  // its empty entry shows before its role
+    shows(1, {Role::Leader, 3, 1, {1, 1, 1, 1, 3}});
     EXPECT_THAT(story(kLeaderCompleteness),
                 HasSubstr("server 2 votes for server 1 in term 3\n^ wrong its own log is newer"));
+}
+
+TEST_F(LibraryStory, DoesNotBlameAVoterThatWasToldOfANewerLog) {
+    shows(2, {Role::Follower, 2, 0, {1, 2}});
+    shows(1, {Role::Follower, 2, 0, {1, 1, 1, 1}});
+    gets(2, 1, "Vote{term:3 index:4 log_term:3}", {Role::Follower, 3, 1, {1, 2}});
+    wins_term_3(1, {1, 1, 1, 1});
+    EXPECT_THAT(story(kLeaderCompleteness), Not(HasSubstr("wrong")));
+    EXPECT_THAT(story(kLeaderCompleteness), HasSubstr("term 3, although its own log is newer"));
 }
 
 TEST_F(LibraryStory, DoesNotMarkAVoteForAShorterLogOfALaterTerm) {
@@ -107,8 +125,23 @@ TEST_F(LibraryStory, MarksARemovalOnlyOfEntriesThatTheLeaderHas) {
     shows(2, {Role::Follower, 3, 0, {1}}, 1);
     shows(2, {Role::Follower, 3, 0, {1, 3}}, 1);
     EXPECT_THAT(story(kTruncation), Not(HasSubstr("wrong")));
-    shows(2, {Role::Follower, 3, 0, {1}}, 1);
+    gets(2, 1, "Append{term:3 index:1 commit:2}", {Role::Follower, 3, 0, {1}});
     EXPECT_THAT(story(kTruncation), HasSubstr("to (1, t1)\n^ wrong there is no conflict"));
+}
+
+TEST_F(LibraryStory, DoesNotBlameAFollowerThatWasToldOfAConflict) {
+    wins_term_3(1, {1});
+    shows(2, {Role::Follower, 3, 0, {1, 3}});
+    gets(2, 1, "Append{term:3 index:2 log_term:1}", {Role::Follower, 3, 0, {1}});
+    EXPECT_THAT(story(kTruncation), Not(HasSubstr("wrong")));
+    EXPECT_THAT(story(kTruncation), HasSubstr("although there is no conflict"));
+}
+
+TEST_F(LibraryStory, TheRemovalOfAnOldEntryThatTheLeaderLacksIsRight) {
+    wins_term_3(1, {1});
+    shows(2, {Role::Follower, 3, 0, {1, 1}});
+    gets(2, 1, "Append{term:3 index:1}", {Role::Follower, 3, 0, {1}});
+    EXPECT_THAT(story(kTruncation), Not(HasSubstr("no conflict")));
 }
 
 TEST_F(LibraryStory, BlamesTheSenderThatDoesNotLeadTheTermOfItsMessage) {
