@@ -212,12 +212,12 @@ Needs needs_of(Runner& runner, const Setup& setup, const RunRecord& failure,
         [&] { return trials.time_is_over() || trials.time_left() < limits.budget / 6; });
     const Setup rest = trials.engine().parse(scenario.text, "what if").value();
     needs.no_random_faults = setup.nemesis && !steps && !rest.nemesis;
-    needs.needs_random_faults = rest.nemesis && trials.time_left() >= limits.budget / 6;
+    needs.needs_random_faults =
+        rest.nemesis && !trials.time_is_over() && trials.time_left() >= limits.budget / 6;
     needs.proved.others_are_needless =
         (needs.faults_are_complete || needs.faults_tried == 0) && !rest.nemesis;
     find_settings(scenario, trials, &needs);
     trials.clear_progress();
-    if (trials.signal() != 0) return {};
     std::stable_sort(needs.settings.begin(), needs.settings.end(),
                      [](const auto& a, const auto& b) { return a.vanished > b.vanished; });
     // How slow the network is changes all times, so it often seems to matter.

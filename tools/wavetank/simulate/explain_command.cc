@@ -136,21 +136,23 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
     const bool is_page = &format == &formats()[0];
     const Needs needs =
         is_page ? needs_of(runner, setup, record, shown_trials(program, kWhatIfTime)) : Needs();
-    const bool is_stopped = runner.signal() != 0;
-    const Session session =
-        session_of(runner, scenario.value(), setup,
-                   is_stopped ? record : with_proved_faults(runner, run, record, needs.proved));
-    if (is_stopped || (record.verdict == Verdict::Unknown && !has_digest(record))) {
+    // A signal ends only the search. Its runner makes no more runs, so another one writes the file.
+    const int code = runner.signal() != 0 ? kExitSignal + runner.signal() : kExitPassed;
+    if (code != kExitPassed) program.err << "interrupted: the search for what it needs has ended\n";
+    Runner writer(runner.engine(), runner.options());
+    const Session session = session_of(runner, scenario.value(), setup,
+                                       with_proved_faults(writer, run, record, needs.proved));
+    if (record.verdict == Verdict::Unknown && !has_digest(record)) {
         program.out << result_text(
             session, {.colour = program.out_has_colour, .columns = text_columns(program)});
-        return is_stopped ? kExitSignal + runner.signal() : kExitUnknown;
+        return kExitUnknown;
     }
 
     const char* usual = is_page && record.verdict == Verdict::Pass ? "run.html" : format.file;
     const Option& target = option::kHtml.in(arguments) ? option::kHtml : option::kTo;
     const std::string file = target.in(arguments) ? target.text(arguments) : usual;
-    if (const auto problem = write_run(runner, file, format, run, session, session.runs[0])) {
-        if (runner.signal() != 0) return kExitSignal + runner.signal();
+    if (const auto problem = write_run(writer, file, format, run, session, session.runs[0])) {
+        if (writer.signal() != 0) return kExitSignal + writer.signal();
         program.out << result_text(session, {.colour = program.out_has_colour,
                                              .is_explained = true,
                                              .columns = text_columns(program)});
@@ -163,7 +165,7 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
                                          .columns = text_columns(program)})
                 << fmt::format("{} {}\n", file, format.use);
     print_needs(program, needs, setup.liveness.bare_majority_first);
-    return kExitPassed;
+    return code;
 }
 
 }  // namespace
