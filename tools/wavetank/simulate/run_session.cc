@@ -478,10 +478,10 @@ ResultStyle RunSession::style_of_result() const {
     if (std::ranges::all_of(scenarios_, is_saved) && !request_.has_seeds && !request_.budget &&
         !request_.is_shard && !session_.interrupted && !session_.without_conformance &&
         session_.known.passed() == 0) {
+        // Any change of the library or of Wavetank can give a seed another run.
         style.meaning =
-            scenarios_.size() == 1
-                ? "The saved failure does not occur any more."
-                : fmt::format("None of the {} saved failures occurs any more.", scenarios_.size());
+            fmt::format("{} now. To see whether the bug is gone, add --seeds 1..100.",
+                        scenarios_.size() == 1 ? "The saved seed passes" : "All saved seeds pass");
     }
     return style;
 }

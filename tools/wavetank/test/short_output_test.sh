@@ -76,11 +76,11 @@ failure() {
     says '^the smallest scenario .* shrink '
     cp "$systems/libstudent.so" libraft.so
     ends 0 run failures
-    says 'The saved failure does not occur any more'
+    says 'The saved seed passes now'
     ends 0 run failures --seeds 1..2
-    is_silent_on 'saved failure'
+    is_silent_on 'saved seed'
     ends 0 run failures --set origin=
-    is_silent_on 'saved failure'
+    is_silent_on 'saved seed'
 
     # The user's own steps get the room that is left.
     echo 'story: "Never."' >long.textproto
@@ -91,14 +91,10 @@ failure() {
     says '> line 32'
 }
 
-# A search spends a part of its time between two batches of runs, so it gets the signal at several moments.
-interrupted() {
-    cp "$systems/libstudent_with_bug.so" libraft.so
-    ends 1 run --swarm --system ./libraft.so --seeds 1..200 -j1 --stop-on-failure --out failures
-    for lines in 1 2 3; do
-        rm -f small.textproto
-        python3 - "$lines" "$program" shrink failures --to small.textproto --duration 1h -j1 <<'END' >out 2>err || fail 'Ctrl-C'
-import os, pty, signal, sys
+# interrupt_after LINES ARGUMENT...: sends Ctrl-C when the search has shown its progress so often.
+interrupt_after() {
+    python3 - "$1" "$program" "${@:2}" <<'END' >out 2>err || fail 'Ctrl-C'
+import contextlib, os, pty, signal, sys
 child, terminal = pty.fork()
 if child == 0:
     os.execv(sys.argv[2], sys.argv[2:])
@@ -106,11 +102,25 @@ shown = b""
 while shown.count(b"searching: ") < int(sys.argv[1]):
     shown += os.read(terminal, 1000)
 os.kill(child, signal.SIGINT)
+with contextlib.suppress(OSError):
+    while os.read(terminal, 1000):
+        pass
 code = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
 assert code in (130, -signal.SIGINT), code
 END
+}
+
+# A search spends a part of its time between two batches of runs, so it gets the signal at several moments.
+interrupted() {
+    cp "$systems/libstudent_with_bug.so" libraft.so
+    ends 1 run --swarm --system ./libraft.so --seeds 1..200 -j1 --stop-on-failure --out failures
+    for lines in 1 2 3; do
+        rm -f small.textproto
+        interrupt_after "$lines" shrink failures --to small.textproto --duration 1h -j1
         ends 1 run small.textproto
     done
+    interrupt_after 1 explain failures --html page.html
+    [[ -s page.html ]] || fail 'explain has written no page'
 
     # The signal comes as soon as a worker has begun a folder.
     echo 'story: "Never." step { at: "20s" expect { metric: TERM min: 1000 } }' >never.textproto
