@@ -569,6 +569,7 @@ TEST(RequiredActions, ALeaderAcceptsNoMoreThanABurst) {
 TEST(RequiredActions, ALeaderWithAnOldBacklogAcceptsLess) {
     Options options = tight_options();
     options.sizes.burst_bytes = 16'000;
+    options.large_bursts = true;
     EXPECT_EQ(found_with_burst(options, 16'000, 2), "");
     EXPECT_THAT(found_with_burst(options, 1600, 2), testing::HasSubstr("may accept 100 more"));
 }

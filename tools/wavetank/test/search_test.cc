@@ -196,7 +196,8 @@ TEST_F(SearchTest, ExplainNamesTheOnlyFault) {
           "liveness { leader_within: \"1ms\" }\n"
           "step { at: \"1.234567s\" crash { target { all: true } } }");
     EXPECT_THAT(search("explain 1 short.textproto").out,
-                testing::ContainsRegex("needed +crash all servers"));
+                testing::AllOf(testing::ContainsRegex("servers 1, 2, 3 +needed fault: crash"),
+                               testing::HasSubstr("- crash all servers")));
 }
 
 TEST_F(SearchTest, HuntTellsWhatIsWrong) {
