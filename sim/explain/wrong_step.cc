@@ -156,10 +156,11 @@ std::optional<WrongStep> removal_without_conflict(const Teller& teller, const Tr
     // A message that names a removed entry may have claimed a conflict.
     const auto claims_none = [&](const Said& said) {
         if (said.to.server != t.server || said.last_came != t.input.number) return false;
-        const std::multiset<uint64_t> numbers = numbers_in(said);
-        return !numbers.empty() && std::ranges::none_of(numbers, [&](uint64_t number) {
-            return number != had.term.value() && is_removed(LogIndex(number));
-        });
+        std::multiset<uint64_t> numbers = numbers_in(said);
+        const bool has_term = !numbers.extract(had.term.value()).empty();
+        return has_term && std::ranges::none_of(numbers, [&](uint64_t number) {
+                   return is_removed(LogIndex(number));
+               });
     };
     return WrongStep{
         phrase("{}cuts its log back from {} to {}", loads ? "loads a snapshot, and " : "",

@@ -131,8 +131,8 @@ TEST_F(LibraryStory, MarksARemovalOnlyOfEntriesThatTheLeaderHas) {
 
 TEST_F(LibraryStory, DoesNotBlameAFollowerThatWasToldOfAConflict) {
     wins_term_3(1, {1});
-    shows(2, {Role::Follower, 3, 0, {1, 3}});
-    gets(2, 1, "Append{term:3 index:2 log_term:1}", {Role::Follower, 3, 0, {1}});
+    shows(2, {Role::Follower, 3, 0, {1, 3, 3}});
+    gets(2, 1, "Append{term:3 index:3 log_term:1}", {Role::Follower, 3, 0, {1, 3}});
     EXPECT_THAT(story(kTruncation), Not(HasSubstr("wrong")));
     EXPECT_THAT(story(kTruncation), HasSubstr("although there is no conflict"));
 }
