@@ -37,7 +37,7 @@ class RequiredActions {
     }
     void on_reply(ServerId server, const ClientReply& reply) {
         requests_.on_reply(server, reply);
-        status_.on_reply(server, reply);
+        status_.on_reply(server, reply, server == dying_);
     }
     void on_dying(ServerId server) { requests_.on_dying(server); }
     // Called when the faults have stopped and the cluster is idle.

@@ -7,7 +7,7 @@
 
 namespace wavetank {
 
-void StatusOracle::judge(const ClientReply& reply) {
+void StatusOracle::judge(const ClientReply& reply, bool dies) {
     const ServerShadow& server = shadow_.server(asked_->server);
     asked_.reset();
     if (server.abandoned || server.memory.write_failed) return;
@@ -24,7 +24,7 @@ void StatusOracle::judge(const ClientReply& reply) {
                          shadow_.configuration_of(server).to_string());
         return;
     }
-    if (leaders_ != nullptr) judge_peers(server, *said);
+    if (leaders_ != nullptr && !dies) judge_peers(server, *said);
 }
 
 // A follower may have forgotten its leader if it has not heard from it for an election timeout.

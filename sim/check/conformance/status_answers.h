@@ -31,8 +31,9 @@ class StatusOracle {
             asked_ = Asked{server, request.client, request.request};
         }
     }
-    void on_reply(ServerId server, const ClientReply& reply) {
-        if (asked_ && *asked_ == Asked{server, reply.client, reply.request}) judge(reply);
+    // `dies`: the server crashes in this turn, which the oracle of leaders does not follow.
+    void on_reply(ServerId server, const ClientReply& reply, bool dies = false) {
+        if (asked_ && *asked_ == Asked{server, reply.client, reply.request}) judge(reply, dies);
     }
 
  private:
@@ -43,7 +44,7 @@ class StatusOracle {
         uint64_t request = 0;
         friend bool operator==(const Asked&, const Asked&) = default;
     };
-    void judge(const ClientReply& reply);
+    void judge(const ClientReply& reply, bool dies);
     void judge_numbers(const ServerShadow& server, const ServerStatus& said);
     void judge_peers(const ServerShadow& server, const ServerStatus& said);
     ServerId leader_known_to(const ServerShadow& server, ServerId said) const;
