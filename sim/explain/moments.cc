@@ -100,8 +100,9 @@ void Moments::on_link(ServerId from, ServerId to, LinkState state) {
 }
 
 void Moments::set_end_of_cuts(uint64_t began, uint64_t ended) {
-    for (Moment& m : std::ranges::equal_range(course_.moments, began, {}, &Moment::event)) {
-        if (m.fault == FaultKind::Network && !m.server) m.ended = ended;
+    auto m = std::ranges::lower_bound(course_.moments, began, {}, &Moment::event);
+    for (; m != course_.moments.end() && m->event == began; ++m) {
+        if (m->fault == FaultKind::Network && !m->server) m->ended = ended;
     }
 }
 
