@@ -13,10 +13,13 @@ constexpr int64_t kQuestionsPerPatience = 4;
 
 }  // namespace
 
-PatientProcess::Server& PatientProcess::server(ServerId id) {
-    const auto found = servers_.find(id);
-    if (found != servers_.end()) return found->second;
-    return servers_.emplace(id, Server{Window(burst_bytes_), Window(burst_bytes_)}).first->second;
+PatientProcess::Server& PatientProcess::find(ServerId id) {
+    auto found = servers_.find(id);
+    if (found == servers_.end())
+        found = servers_.emplace(id, Server{Window(burst_bytes_), Window(burst_bytes_)}).first;
+    last_id_ = id;
+    last_ = &found->second;
+    return *last_;
 }
 
 void PatientProcess::on_reply(ServerId from, const ClientReply& reply, Instant now) {

@@ -23,6 +23,7 @@ class PatientProcess {
     using Window = SendWindow<PatientLane>;
     explicit PatientProcess(uint64_t burst_bytes = Window::kBurstBytes)
         : burst_bytes_(burst_bytes) {}
+    PatientProcess(PatientProcess&&) = default;  // a copy would point into the original
 
     // To be called for each reply that the process gets, also to a question for the status.
     void on_reply(ServerId from, const ClientReply& reply, Instant now);
@@ -40,10 +41,13 @@ class PatientProcess {
         Instant heard_at = {};
         Instant asked_at = {};  // for its status
     };
-    Server& server(ServerId id);
+    Server& server(ServerId id) { return last_ != nullptr && last_id_ == id ? *last_ : find(id); }
+    Server& find(ServerId id);
 
     const uint64_t burst_bytes_;
     std::map<ServerId, Server> servers_;
+    ServerId last_id_;  // nearly all requests go to one server
+    Server* last_ = nullptr;
 };
 
 // The waits of one lane, for ClientTransport::send_in_turn and reply_deadline.
@@ -82,7 +86,9 @@ class PatientLane {
 
  private:
     friend class PatientProcess;
-    bool stay(const Wait& wait, const PatientProcess::Window* window, bool for_turn);
+    // Inlined, because the processor mispredicts each return after a switch of fibers.
+    [[gnu::always_inline]] inline bool stay(const Wait& wait, const PatientProcess::Window* window,
+                                            bool for_turn);
 
     PatientProcess& process_;
     Host& host_;
