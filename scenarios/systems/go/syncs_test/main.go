@@ -12,6 +12,7 @@ type server struct {
 	host  *wavetank.Host
 	mutex sync.Mutex
 	disk  sync.Mutex
+	peer  sync.Mutex
 	kept  sync.Mutex // for ever, as that of an idle connection
 	state wavetank.State
 	terms []uint64 // of the entries
@@ -25,6 +26,7 @@ func init() {
 	wavetank.Start = func(host *wavetank.Host) wavetank.Server {
 		s := &server{host: host, state: wavetank.State{Term: 1, First: 1}, asked: make(chan chan wavetank.State)}
 		go s.answer()
+		go s.call()
 		for i := 0; i == 0 || i < 3 && os.Getenv("CONTENDED") != ""; i++ {
 			go func() {
 				for time.Sleep(time.Millisecond); habit == "unlocks"; {
@@ -54,6 +56,9 @@ func (s *server) store() {
 		s.disk.Lock()
 		defer s.disk.Unlock()
 	}
+	if os.Getenv("WRITER") == "groups" {
+		time.Sleep(2 * time.Millisecond)
+	}
 	s.host.Write("file", 0, []byte{1})
 	s.host.Sync()
 }
@@ -71,7 +76,7 @@ func (s *server) appendEntry() {
 		<-stored
 	}
 	s.terms = append(s.terms, 1)
-	if s.state.Role = wavetank.Follower; habit == "leads" && s.state.Last == 20 { // until the end of the next change
+	if s.state.Role = wavetank.Follower; habit == "leads" && s.state.Last == 40 { // until the end of the next change
 		s.state.Role = wavetank.Leader
 	}
 }
@@ -80,6 +85,17 @@ func (s *server) answer() {
 	s.kept.Lock()
 	for to := range s.asked {
 		to <- s.state
+	}
+}
+
+// Takes a mutex just when the state changes, as for a call to another server, and keeps it for the time in CALL.
+func (s *server) call() {
+	if length, err := time.ParseDuration(os.Getenv("CALL")); err == nil {
+		for time.Sleep(time.Millisecond); ; {
+			s.peer.Lock()
+			time.Sleep(length)
+			s.peer.Unlock()
+		}
 	}
 }
 

@@ -17,13 +17,18 @@ liveness { owed: false }
 END
 gives() { HABIT=$1 ends "$2" run "${3:-calm}.textproto" --system "$library" --seed 1 --check-determinism; }
 
-for WRITER in yes locks ''; do # another goroutine syncs for the one that holds the mutex
+for WRITER in yes locks groups ''; do # another goroutine syncs for the one that holds the mutex
     for CONTENDED in '' yes; do
         export WRITER CONTENDED
         gives appends 0
         JUDGE=yes gives appends 1 && says 'index out of range'
         gives leads 1 && says 'election safety' # each whole state is still judged
     done
+done
+
+# The mutex of a connection hides the state only once, and not for long.
+for CALL in 3ms 1h; do
+    CALL=$CALL WRITER=groups gives leads 1 && says 'election safety'
 done
 
 gives look_asks 0

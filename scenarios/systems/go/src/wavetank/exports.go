@@ -30,7 +30,7 @@ func wavetank_create(host *C.wt_host) unsafe.Pointer {
 		host:               host,
 		state:              (*C.wt_state)(C.calloc(1, C.sizeof_wt_state+C.sizeof_uint64_t)),
 		syncs:              map[uint64]chan bool{},
-		keptWithoutSync:    map[*sync.Mutex]bool{},
+		kept:               map[*sync.Mutex]*keptMutex{},
 		alarm:              never,
 		files:              map[string]*C.char{},
 	}

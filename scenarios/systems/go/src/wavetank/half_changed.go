@@ -12,9 +12,9 @@ import (
 var JudgeDuringSyncs bool
 
 // What a library tells its users must be true at any time. Its own variables need not.
-func (h *Host) mayBeHalfChanged() bool {
+func (h *Host) mayBeHalfChanged(hasChanged bool) bool {
 	_, watches := h.server.(Watcher)
-	return h.markClaimsBesideSync() || h.lockedSyncs > 0 || len(h.holdUps.held) > 0 && !(watches && ShowsOnlyApplied)
+	return h.markClaimsBesideSync(hasChanged) || h.lockedSyncs > 0 || len(h.holdUps.held) > 0 && !(watches && ShowsOnlyApplied)
 }
 
 // Watch sees no half change.
@@ -24,22 +24,43 @@ func (h *Host) isWholeDuringSyncs() bool {
 	return JudgeDuringSyncs || watches && !showsLog
 }
 
-// Returns whether a goroutine ends this turn with a mutex, and may be waiting for another goroutine's sync. A mutex
-// that was once kept without any sync no longer counts. It may guard a connection, and would hide the state for ever.
-func (h *Host) markClaimsBesideSync() (found bool) {
+// A mutex that was kept at the end of a turn without any sync. Its holder may wait for the timer of a group commit. But
+// the mutex may also guard a connection, and would then hide the state for ever. It is taken for the first kind if it is
+// first kept in a turn that changes the state, and is then unlocked at the end of a sync.
+type keptMutex struct {
+	isHarmless  bool // it hides nothing from now on
+	guardsState bool
+	until       int64 // when its present holder has waited too long; 0 if there is none
+}
+
+// Returns whether a goroutine ends this turn with a mutex, and may be waiting for another goroutine's sync.
+func (h *Host) markClaimsBesideSync(hasChanged bool) (found bool) {
 	maySync := len(h.syncs) > 0 || len(h.waiting) > 0 || len(h.holdUps.held) > 0
 	for i := range claims {
 		c := &claims[i]
-		if c.host != h || c.isShared || c.lock == h.whole || h.keptWithoutSync[c.lock] || h.isWholeDuringSyncs() {
+		if c.host != h || c.isShared || c.lock == h.whole || h.isWholeDuringSyncs() {
 			continue
 		}
-		if maySync {
-			c.spansSync, found = true, true
-		} else {
-			h.keptWithoutSync[c.lock] = true
+		if h.kept[c.lock] == nil && !maySync {
+			h.kept[c.lock] = &keptMutex{isHarmless: !hasChanged || c.awaitsSocket}
 		}
+		if kept := h.kept[c.lock]; kept != nil {
+			if kept.until == 0 || kept.guardsState && maySync {
+				kept.until = faketime + scaled(h.ElectionTimeoutMin)
+			}
+			if kept.isHarmless = kept.isHarmless || faketime > kept.until; kept.isHarmless {
+				continue
+			}
+		}
+		c.spansSync, found = true, true
 	}
 	return found
+}
+
+func markClaimsOfSocket() {
+	for i := range claims {
+		claims[i].awaitsSocket = claims[i].awaitsSocket || claims[i].goroutine == virtualGoroutine()
+	}
 }
 
 // Returns how many mutexes the calling goroutine holds that may guard what Wavetank sees.
@@ -59,6 +80,10 @@ func (h *Host) markClaimsOfSync() (count int) {
 // The calling goroutine is about to unlock a mutex that it has held across a sync. The next holder might begin another
 // sync at once. So it gets the mutex only in the next turn, at the same virtual time.
 func (h *Host) showWholeState(lock *sync.Mutex) {
+	if kept := h.kept[lock]; kept != nil {
+		kept.guardsState = kept.guardsState || h.syncedAt == faketime
+		kept.isHarmless, kept.until = kept.isHarmless || !kept.guardsState, 0
+	}
 	for i := range claims {
 		claims[i].spansSync = claims[i].spansSync && claims[i].lock != lock // the others have only waited for it
 	}

@@ -143,8 +143,9 @@ type Host struct {
 	files       map[string]*C.char
 	machine     machine
 
-	keptWithoutSync map[*sync.Mutex]bool // at the end of some turn
-	holdUps         holdUps
+	kept     map[*sync.Mutex]*keptMutex
+	syncedAt int64 // when the last sync ended
+	holdUps  holdUps
 }
 
 func (h *Host) name(file string) *C.char {
@@ -238,6 +239,7 @@ func (h *Host) awaitSync(token uint64) bool {
 	succeeded := <-done
 	h.lockedSyncs -= locked
 	h.wait()
+	h.syncedAt = faketime
 	return succeeded
 }
 

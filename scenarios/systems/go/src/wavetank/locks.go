@@ -21,13 +21,14 @@ func virtualGoroutine() uint64
 
 // A claim lasts from the beginning of Lock or RLock to the unlocking.
 type claim struct {
-	lock      *sync.Mutex // of an RWMutex, that of its writers
-	word      *int32      // a part of the lock that is 0 when nobody has such a claim
-	isShared  bool
-	spansSync bool // see half_changed.go
-	host      *Host
-	goroutine uint64
-	turn      uint64 // in which it began
+	lock         *sync.Mutex // of an RWMutex, that of its writers
+	word         *int32      // a part of the lock that is 0 when nobody has such a claim
+	isShared     bool
+	spansSync    bool // these two: see half_changed.go
+	awaitsSocket bool
+	host         *Host
+	goroutine    uint64
+	turn         uint64 // in which it began
 }
 
 var (

@@ -65,6 +65,7 @@ func poll(request string, number uintptr, mode int, delay int64) (int, bool) {
 	case "Wait":
 		if d.obstacle(direction) == 0 {
 			h.watchSocket(number, d, direction)
+			markClaimsOfSocket()
 			d.waiting[direction] = make(chan struct{})
 			<-d.waiting[direction]
 			h.wait()

@@ -210,7 +210,8 @@ func (h *Host) call(what func()) {
 	h.freed = nil
 	if h.server != nil && !h.stopped {
 		h.watch()
-		term, role := h.state.term, h.state.role&^C.WT_HALF_CHANGED
+		before := *h.state
+		before.role &^= C.WT_HALF_CHANGED
 		_, watches := h.server.(Watcher)
 		if watches && !h.hasWatched {
 			h.state.role = C.WT_NOT_KNOWN_YET
@@ -219,8 +220,9 @@ func (h *Host) call(what func()) {
 			inspect("Look", func() { h.show(h.server.Look()) })
 			unlockThread()
 		}
-		h.hurryHoldUps(term != h.state.term || role != h.state.role)
-		if h.mayBeHalfChanged() && h.state.role != C.WT_NOT_KNOWN_YET {
+		h.hurryHoldUps(before.term != h.state.term || before.role != h.state.role)
+		hasChanged := before != *h.state && before != C.wt_state{} // a start is no change
+		if h.mayBeHalfChanged(hasChanged) && h.state.role != C.WT_NOT_KNOWN_YET {
 			h.state.role |= C.WT_HALF_CHANGED
 		}
 		h.machine.poller.passDeadlines()
