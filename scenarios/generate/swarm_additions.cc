@@ -55,7 +55,13 @@ void draw_returning_leaders(Draws& draws, Setup* setup) {
 // Most states have a few hundred bytes, and most sizes are 1 MiB. An operator that is as slow as a
 // heartbeat lets the cluster change between two requests.
 void draw_sizes_and_pace(Draws& draws, Setup* setup) {
-    if (setup->sizes_divided_by == 1 && draws.happens("small_sizes", 25))
+    // With small sizes, the other lanes of such a client can fill its window (send_window.h).
+    WorkloadSetup& workload = setup->workload;
+    const bool fills_window = setup->sizes_divided_by == 1 &&
+                              workload.value_bytes * (workload.lanes - 1) >= 1024 &&
+                              draws.happens("full_window", 70);
+    if (fills_window) workload.patient = true;
+    if (fills_window || (setup->sizes_divided_by == 1 && draws.happens("small_sizes", 25)))
         setup->sizes_divided_by = 1U << draws.between("small_sizes.bits", {9, 17});
     if (!draws.happens("slow_operator", 60)) return;
     const auto quarters = static_cast<int64_t>(draws.between("slow_operator.quarters", {1, 4}));
