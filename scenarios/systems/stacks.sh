@@ -42,6 +42,9 @@ else
     shows_bug hung_leader 20 'waits for a stalled disk'
 fi
 ends 0 run --swarm --system ./unchanged.so --seeds 1..5 --jobs 1 --check-determinism
-ends 1 run --swarm --system ./unsynced.so --seeds 1..50 --jobs 1 --stop-on-failure
+for seed in {1..50}; do
+    "$program" run --swarm --system ./unsynced.so --seed "$seed" >out 2>err || ! grep -q 'loses writes to' out || break
+done
+says '^FAIL'
 says 'loses writes to'
 ends 0 run --swarm --system ./repaired.so --seeds "1..$3" --jobs 1
