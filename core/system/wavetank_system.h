@@ -201,6 +201,9 @@ enum { WT_FOLLOWER = 0, WT_CANDIDATE = 1, WT_LEADER = 2 };
 enum { WT_NOT_KNOWN_YET = 3 };
 /* Added to a role: a change of the state may be half done. Neither it nor the log is judged. */
 enum { WT_HALF_CHANGED = 4 };
+/* As a role: a follower that has no state machine, and so never leads. Its `applied` is ignored. If
+ * it stores no commands either, let wavetank_entry show no data on any server. */
+enum { WT_WITNESS = 8 };
 typedef struct wt_state {
     uint64_t term;
     uint32_t role;    /* during a pre-vote: WT_FOLLOWER */

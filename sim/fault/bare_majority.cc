@@ -15,7 +15,7 @@ std::vector<uint32_t> Faults::voters_to_spare() {
     if (leader != order.end() && (bits(ChanceKind::TargetDraw) & 1) != 0)
         std::iter_swap(order.begin(), leader);
     std::vector<bool> working;
-    for (const uint32_t position : all()) working.push_back(world_.node(position).working());
+    for (const uint32_t position : all()) working.push_back(world_.node(position).serves());
     const std::vector<Configuration> configurations = configurations_that_count(world_);
     const auto has_majority = [&](const Configuration& members) {
         return surely_majority_among(world_, members, working);

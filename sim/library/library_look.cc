@@ -31,9 +31,12 @@ void LibraryServer::look() {
     }
     if (has_kit_linux()) has_sent_ |= linux_->has_kit_promised(now);
     if (now.role == WT_NOT_KNOWN_YET) return;
-    const bool is_half_changed = now.role - WT_HALF_CHANGED <= WT_LEADER;
-    if (is_half_changed) now.role -= WT_HALF_CHANGED;
-    if (now.role > WT_LEADER) broken(fmt::format("has the unknown role {}", now.role));
+    const bool is_half_changed = (now.role & WT_HALF_CHANGED) != 0;
+    const uint32_t role = now.role & ~uint32_t{WT_HALF_CHANGED};
+    is_witness_ = role == WT_WITNESS;
+    if (role > WT_LEADER && !is_witness_) broken(fmt::format("has the unknown role {}", now.role));
+    now.role = is_witness_ ? uint32_t{WT_FOLLOWER} : role;
+    if (is_witness_) now.applied = now.commit;
     latest_ = now;
     for (auto& [number, held] : held_) held.before = held.before.value_or(now);
     // The goroutine that would save its term may be held up, while another one sends old news.

@@ -72,6 +72,9 @@ class LibraryServer final : public HostedServer {
     ServerFacts facts() const override;
     Term last_term() const override { return last_term_; }
     uint64_t machine_digest() const override { return state_->digest(); }
+    MachineUse machine_use() const override {
+        return is_witness_ ? MachineUse::None : applied_ ? MachineUse::Used : MachineUse::Unused;
+    }
     bool goes_on_after_error() const override { return disk_has_failed_; }
     std::optional<Error> change_disk(const DiskChange& change, HostedServer* source) override;
     void on_disk_speed() override;
@@ -263,7 +266,8 @@ class LibraryServer final : public HostedServer {
     Instant last_clock_ = Instant{} + (kLibraryClockMin - kLibraryClockStart);  // of the node
     Duration clock_ahead_ = kLibraryClockStart;  // of the node's clock
     wt_state seen_{};
-    uint64_t learners_ = 0;  // these three: as seen
+    bool is_witness_ = false;  // as last seen, also before a crash
+    uint64_t learners_ = 0;    // these three: as seen
     Configuration members_;
     Term last_term_;
     // A leader has begun to store a later term, and may change its role only afterwards.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/observe/checks.h"
+#include "sim/observe/machine_use.h"
 #include "sim/observe/observation.h"
 #include "sim/record/history.h"
 
@@ -22,6 +23,7 @@ struct FinalState {
         const Log* log = nullptr;  // null if it does not show its core
         LogIndex applied;
         uint64_t machine_digest = 0;
+        MachineUse machine_use = MachineUse::Used;
         bool caught_up = false;  // it is a member, and all members have applied the same entries
     };
     std::vector<Server> servers;  // those that run

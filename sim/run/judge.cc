@@ -283,16 +283,21 @@ void Judge::finish(const FinalState& state, Checks& checks) {
 void Judge::compare_states(const FinalState& state, Checks& checks) {
     std::map<LogIndex, uint64_t> digests;
     std::size_t compared = 0;
-    for (const FinalState::Server& server : state.servers) {
-        if (!server.caught_up) continue;
-        ++compared;
-        if (digests.emplace(server.applied, server.machine_digest).first->second !=
-            server.machine_digest) {
+    // A server with an empty state comes last, so that it is the one that differs.
+    for (const MachineUse use : {MachineUse::Used, MachineUse::Unused}) {
+        for (const FinalState::Server& server : state.servers) {
+            if (!server.caught_up || server.machine_use != use) continue;
+            ++compared;
+            const uint64_t first =
+                digests.emplace(server.applied, server.machine_digest).first->second;
+            if (first == server.machine_digest) continue;
             findings_.report(
                 kEqualityRule,
-                "server {} has applied the same entries as the others, but its state differs{}",
-                server.id,
-                field_difference("its digest", server.machine_digest, digests[server.applied]));
+                "server {} has applied the same entries as the others, but its state differs{}{}",
+                server.id, field_difference("its digest", server.machine_digest, first),
+                use == MachineUse::Unused ? "; it has called neither `apply` nor `load` since its "
+                                            "start. A witness must show the role WT_WITNESS"
+                                          : "");
         }
     }
     if (!saw_applied_ && can_.simulated) {

@@ -87,6 +87,7 @@ FinalState Simulation::Impl::final_state() const {
                                  .log = can_.shows_core ? &node.replica().raft().log() : nullptr,
                                  .applied = node.facts().applied,
                                  .machine_digest = node.machine_digest(),
+                                 .machine_use = node.machine_use(),
                                  .caught_up = equal && members.contains(node.id())});
     }
     return state;

@@ -138,7 +138,7 @@ bool Questions::majority_healthy() const {
         const Node& node = world_.node(position);
         const bool may_vote =
             configuration.is_voter(node.id()) || world_.member_history().is_changing(node.id());
-        if (may_vote && node.working()) candidates.push_back(position);
+        if (may_vote && node.serves()) candidates.push_back(position);
     }
     std::vector<uint32_t> group;
     group.reserve(candidates.size());

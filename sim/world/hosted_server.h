@@ -15,6 +15,7 @@
 #include "core/env/client_messages.h"
 #include "core/raft/input.h"
 #include "sim/disk/disk_change.h"
+#include "sim/observe/machine_use.h"
 #include "sim/world/capabilities.h"
 #include "sim/world/server_facts.h"
 
@@ -86,6 +87,7 @@ class HostedServer {
     virtual void check_leftovers() {}
 
     // --- At any time ---
+    virtual MachineUse machine_use() const { return MachineUse::Used; }
     // Null without Capabilities::shows_core. The replica is also null while the server is down.
     virtual const Replica* replica() const { return nullptr; }
     virtual NodeDisk* disk() { return nullptr; }

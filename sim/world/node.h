@@ -57,6 +57,9 @@ class Node {
     bool paused() const { return paused_; }
     // True if the node runs, is not paused, and its writes become durable.
     bool working() const { return running_ && !paused_ && !drive_.stalled(); }
+    // The same, but false for the witness of another Raft. If it has the newest entries, a majority
+    // that needs its vote can elect no leader.
+    bool serves() const { return working() && machine_use() != MachineUse::None; }
     // Facts that every Raft implementation can provide. Requires running().
     ServerFacts facts() const { return server_->facts(); }
     Term last_term() const { return server_->last_term(); }
@@ -95,7 +98,8 @@ class Node {
     void wipe();
     // The same, but the new disk has this state and this snapshot, and no observer is told.
     void replace_disk(const Recovered& initial, const Payload& snapshot);
-    bool may_lead() const { return options_.priority > 0; }
+    MachineUse machine_use() const { return server_->machine_use(); }
+    bool may_lead() const { return options_.priority > 0 && machine_use() != MachineUse::None; }
     // A witness has priority 0 instead of its own. Requires !running().
     void set_witness(bool witness);
     bool is_witness() const { return witness_; }

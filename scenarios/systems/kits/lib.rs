@@ -33,6 +33,8 @@ pub enum Role {
     Leader,
     /// Since its start, the server could not be asked. The rest of its [`State`] is ignored.
     NotKnownYet,
+    /// A follower that has no state machine.
+    Witness = 8,
 }
 
 /// What a server reports after each event. The fields from `first` on may stay 0.

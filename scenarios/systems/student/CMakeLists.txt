@@ -24,6 +24,7 @@ student_system(student_that_spins that_storms.c STUDENT_SPINS)
 student_system(student_without_empty_entry raft.c STUDENT_WITHOUT_EMPTY_ENTRY)
 student_system(student_that_feigns_transfers that_feigns_transfers.c)
 student_system(student_with_size_limit with_size_limit.c)
+student_system(student_with_witness with_witness.c)
 student_system(student_without_transfers without_transfers.c)
 student_system(student_with_promises with_promises.c)
 student_system(student_that_keeps_leading with_promises.c STUDENT_KEEPS_LEADING)
@@ -37,6 +38,8 @@ add_test(NAME student_without_effect COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/no_effe
          $<TARGET_FILE:student_that_goes_on>)
 add_test(NAME student_size_limit COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/size_limit.sh $<TARGET_FILE:wavetank>
          $<TARGET_FILE:student_with_size_limit>)
+add_test(NAME student_witness COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/witness.sh $<TARGET_FILE:wavetank>
+         $<TARGET_FILE:student_with_witness>)
 foreach(part retry_loop refused_request early_findings)
     add_test(NAME student_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/stuck.sh ${part} $<TARGET_FILE:wavetank>
              ${PROJECT_BINARY_DIR}/systems)

@@ -93,6 +93,7 @@ const (
 	Follower  Role = C.WT_FOLLOWER
 	Candidate Role = C.WT_CANDIDATE
 	Leader    Role = C.WT_LEADER
+	Witness   Role = C.WT_WITNESS // a follower that has no state machine
 )
 
 // State is wt_state of wavetank_system.h. Term and Vote are those that a crash would leave.
