@@ -72,11 +72,11 @@ class Rounds:
         typical = statistics.median(spreads)
         if self.strict and typical > SPREAD_MAX:
             raise Refused(f"repeats typically differ {typical:.2f} times, more than {SPREAD_MAX}")
-        again = (f"Of {len(self.steal)} rounds, {self.repeated} had to be done again. "
-                 if self.strict else "")
+        again = f" Of {len(self.steal)} rounds, {self.repeated} had to be done again."
+        steal = max(self.steal, default=0)
         return (f"The best repeat was typically {typical:.2f} times as fast as the worst, and at "
-                f"most {max(spreads):.1f} times. {again}"
-                f"The steal time was at most {max(self.steal, default=0)} %.")
+                f"most {max(spreads):.1f} times." + (again if self.repeated else "")
+                + (f" The steal time was at most {steal} %." if steal else ""))
 
     def headline(self, repeats: Sequence[float]) -> str:
         """A figure for the README. Apart from the two extremes, its repeats must agree."""

@@ -28,7 +28,8 @@ the number of real and of planted bugs that its checks catch. To measure your ow
 Each speed, latency and memory size is the median of several measurements, its *repeats*. Real
 servers are started anew for each repeat. They share one machine and one disk with their clients,
 which slows down large clusters. Compare figures only within one section, because the machine's
-speed drifts, and the sections use different clients and warm-ups.
+speed drifts, and the sections use different clients and warm-ups. For this reason, the sections
+that repeat a load show only ratios or percentages.
 
 Each section ends with the commit on which it was measured. A section is measured again only when
 the code that it measures has changed, so the sections can be from different commits.
@@ -52,9 +53,9 @@ SHARED = ("Hardware: ", "Build: ")
 
 HEADLINE = re.compile(r"(?<=<!-- headline: begin -->\n).*?(?=<!-- headline: end -->)", re.DOTALL)
 # The README quotes the first paragraph of these parts if it begins so, and adds the remark.
-QUOTED = [("upstream", r"\d+ of", " Model-written edits put these bugs back into the libraries."),
-          ("bugs", r"\d+ of", " The bugs are model-written patches of Wavetank's own code, "
-           "and the checks were developed with them at hand."),
+QUOTED = [("upstream", r"\d+ of", ""),
+          ("bugs", r"\d+ of", " These bugs are model-written, and were at hand while the checks "
+           "were written."),
           ("cluster", "With", ""), ("compare", "Wavetank commits", "")]
 
 

@@ -26,6 +26,9 @@ CLUSTER_PLANS = ("bench/figures_page/headline.textproto", "bench/plans/tables.te
 QUICK_BUG = "C01"
 QUICK_UPSTREAM_BUG = "e07"
 CONTROL_SEEDS = 2000
+# The sources of each thorough adapter, below scenarios/systems.
+ADAPTERS = (["etcd/*.go"], ["hashicorp/*.go"],
+            ["libraft/adapter.cc", "libraft/thorough.cc", "libraft/common.h"])
 PREDICTED = ("--servers 3", "--servers 3 --delay 2ms", "--servers 5 --delay 10ms --reads 50")
 
 Command = Sequence[str | pathlib.Path]
@@ -167,8 +170,10 @@ def upstream(run: Run) -> Section:
     file = measure([ROOT / "bench/upstream/hunt", *options, "--out", run.folder, "--json"],
                    run.folder / "upstream.json")
     first_try = json.loads((ROOT / "bench/upstream/first_try.json").read_text())
+    lines = [sum(source.read_text().count("\n") for pattern in patterns
+                 for source in (ROOT / "scenarios/systems").glob(pattern)) for patterns in ADAPTERS]
     return sections.upstream_bugs(json.loads(file.read_text()), first_try,
-                                  0 if run.quick else CONTROL_SEEDS, origin("upstream", run))
+                                  0 if run.quick else CONTROL_SEEDS, lines, origin("upstream", run))
 
 
 def bugs(run: Run) -> Section:

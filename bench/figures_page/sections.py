@@ -1,5 +1,6 @@
 """Turns results into Markdown. Every measured number comes from the results."""
 
+import re
 import statistics
 import textwrap
 from collections.abc import Iterable, Sequence
@@ -15,6 +16,13 @@ DETAILS = [("p99, ms", "p99_ns", 1e6), ("slowest, ms", "max_ns", 1e6),
 # The numbers of a cell, and their text.
 DIMENSIONS = {"servers": "{:,} servers", "messages": "{:,} messages", "payload_bytes": "{:,} B",
               "concurrency": "{:,} in flight"}
+# The durations in a result file (lengths_text in tools/throughput), and a sentence for each.
+DURATIONS = {
+    r"(.+) for each measurement after (.+) of warm-up":
+        r"A sustained load is measured for \1, after a warm-up of \2",
+    r"a number of messages, for at most (.+), after (.+) of warm-up":
+        r"A burst begins after a warm-up of \2, and may last at most \1",
+    r'(.+) of warm-up in (".+")': r"In the table \2, the warm-up lasts \1"}
 
 
 class Section(NamedTuple):
@@ -37,15 +45,18 @@ def table(header: Sequence[str], rows: Iterable[Sequence[str]], text_columns: in
     return "\n".join(f"| {' | '.join(row)} |" for row in [header, rule, *rows])
 
 
-def ratio_text(ratios: Sequence[float]) -> str:
-    text = figure(*ratios)
-    return f"**{text}**" if ratios and statistics.median(ratios) < 1 else text
+def ratio_text(ratios: Sequence[float], less_is_better: bool = False) -> str:
+    """Bold if Wavetank is worse."""
+    text, median = figure(*ratios), statistics.median(ratios or [1])
+    return f"**{text}**" if (median > 1 if less_is_better else median < 1) else text
 
 
 # --- Real servers ---
 
-def rate_text(repeats: Repeats) -> str:
-    text = figure(*repeats.values("per_second")) or "failed"
+def rate_text(repeats: Repeats, messages: int = 0) -> str:
+    """Messages per second, or the milliseconds that so many messages take."""
+    rates = repeats.values("per_second")
+    text = figure(*(1000 * messages / rate if messages else rate for rate in rates)) or "failed"
     return text + (" †" if repeats.values("cut_short") else "")
 
 
@@ -80,6 +91,12 @@ def problems_of(results: Throughput, only: str = "") -> list[str]:
             if only in ("", system) and (problems := repeats.problems())]
 
 
+def duration_text(method: str) -> str:
+    for pattern, sentence in DURATIONS.items():
+        method = re.sub(pattern, sentence, method)
+    return re.sub(r"(?<=\d)(?=m?s\b)", " ", method) + ". "
+
+
 def with_method(blocks: Sequence[str], results: Throughput, rounds: Rounds, origin: str) -> Section:
     if ours := problems_of(results, OURS):
         raise Refused("\n".join(["Wavetank has failed", *ours]))
@@ -88,7 +105,7 @@ def with_method(blocks: Sequence[str], results: Throughput, rounds: Rounds, orig
     counts = {cell.table: len(systems[OURS]) for cell, systems in results.cells.items()}
     usual = statistics.mode(counts.values())
     unusual = "".join(f' ({n} in "{title}")' for title, n in counts.items() if n != usual)
-    method = (f"How long the servers ran: {'; '.join(dict.fromkeys(results.methods))}. "
+    method = (f"{''.join(map(duration_text, dict.fromkeys(results.methods)))}"
               f"Each case was measured {usual} times{unusual}"
               f"{'; failed ones are left out' if problems else ''}.")
     noise = rounds.check(each.values("per_second") for each in every)
@@ -98,16 +115,42 @@ def with_method(blocks: Sequence[str], results: Throughput, rounds: Rounds, orig
                     f"Speed of the disk: {results.conditions['disk']}.", origin], not problems)
 
 
-def by_servers(results: Throughput, cells: Sequence[Cell]) -> str:
-    """A row for each load, and a column for each size of the cluster."""
+def bursts(results: Throughput, cells: Sequence[Cell]) -> list[str]:
+    """A row for each load, and a column for each size of the cluster. No load gets a second
+    throughput: a table that varies the number of messages shows times, and a load that was also
+    sustained refers to that figure."""
     fields = [field for field in varying(cells) if field != "servers"]
+    timed = "messages" in fields
+    sustained = {cell._replace(table="") for cell in results.cells if not cell.messages}
+
+    def text(cell: Cell) -> str:
+        if not timed and cell._replace(table="", messages=0) in sustained:
+            return "see above"
+        return rate_text(results.cells[cell][OURS], cell.messages if timed else 0)
+
     sizes = sorted({cell.servers for cell in cells})
     loads = sorted({cell._replace(servers=0) for cell in cells},
                    key=lambda cell: (cell.concurrency, cell))
-    return table(["load", *(f"{size} servers" for size in sizes)],
-                 [[described(load, fields),
-                   *(rate_text(results.cells[load._replace(servers=size)][OURS]) for size in sizes)]
-                  for load in loads], text_columns=1)
+    return [caption(cells, "milliseconds for the whole burst" if timed else "messages/s"),
+            table(["load", *(f"{size} servers" for size in sizes)],
+                  [[described(load, fields), *(text(load._replace(servers=size)) for size in sizes)]
+                   for load in loads], text_columns=1)]
+
+
+def table_of_loads(labels: Sequence[str], rows: Iterable[Sequence[str]], units: bool = True) -> str:
+    """Each row has its labels, a throughput and the DETAILS. Empty columns are left out."""
+    headings = [heading if units else heading.partition(",")[0] for heading, _, _ in DETAILS]
+    lines = [[*labels, "messages/s" if units else "throughput", *headings], *rows]
+    header, *body = zip(*(column for column in zip(*lines) if any(column[1:])))
+    return table(header, body, sum(label in header for label in labels))
+
+
+def sustained_load(results: Throughput, cells: Sequence[Cell]) -> list[str]:
+    ours = {cell: results.cells[cell][OURS] for cell in cells}
+    return [caption(cells), table_of_loads(["load"], [
+        [described(cell, varying(cells)), rate_text(repeats),
+         *(figure(*repeats.values(column, unit)) for _, column, unit in DETAILS)]
+        for cell, repeats in ours.items()])]
 
 
 def cluster_headline(results: Throughput, rounds: Rounds) -> str:
@@ -125,18 +168,17 @@ def cluster(results: Throughput, rounds: Rounds, origin: str) -> Section:
               "These figures are from `wavetank bench cluster`, which writes keys over TCP with "
               "Wavetank's own client library. The first table shows the throughput that a cluster "
               "can keep up. The others show bursts of a fixed number of writes. A burst may last "
-              "only milliseconds, so its figures vary more."]
+              "only milliseconds, so its figures vary more. The words *see above* refer to the "
+              "first table."]
     for cells in tables_of(results):
-        blocks += ([caption(cells, "messages/s"), by_servers(results, cells)] if cells[0].messages
-                   else [caption(cells), by_system(results, cells)])
+        blocks += (bursts if cells[0].messages else sustained_load)(results, cells)
     return with_method(blocks, results, rounds, origin)
 
 
-def ratios_of(systems: dict[str, Repeats], other: str) -> list[float]:
+def ratios_of(systems: dict[str, Repeats], other: str, column: str = "per_second") -> list[float]:
     """The speed of a machine changes within minutes, so only turns of one round are compared."""
-    return [ours["per_second"] / theirs["per_second"]
-            for ours, theirs in zip(systems[OURS], systems[other])
-            if other != OURS and not problem_of(ours) and not problem_of(theirs)]
+    return [ours[column] / theirs[column] for ours, theirs in zip(systems[OURS], systems[other])
+            if not problem_of(ours) and not problem_of(theirs) and ours[column] and theirs[column]]
 
 
 def score(results: Throughput, other: str, rounds: Rounds) -> str:
@@ -151,25 +193,22 @@ def score(results: Throughput, other: str, rounds: Rounds) -> str:
             + (f", and is slower in {lost} of {len(cells)} cases." if lost else "."))
 
 
-def by_system(results: Throughput, cells: Sequence[Cell]) -> str:
-    """A row for each cell and system. Empty columns are left out."""
-    rows = [["load", "system", "messages/s", "ratio", *(heading for heading, _, _ in DETAILS)]]
-    rows += [[described(cell, varying(cells)) if name == OURS else "", name, rate_text(repeats),
-              ratio_text(ratios_of(results.cells[cell], name)),
-              *(figure(*repeats.values(column, unit)) for _, column, unit in DETAILS)]
-             for cell in cells for name, repeats in results.cells[cell].items()]
-    header, *body = zip(*(column for column in zip(*rows) if any(column[1:])))
-    return table(header, body, header.index("messages/s"))
+def ratio_table(results: Throughput, cells: Sequence[Cell], others: Sequence[str]) -> str:
+    """A row for each other system and cell."""
+    return table_of_loads(["beside", "load"], [
+        [other, described(cell, varying(cells)),
+         ratio_text(ratios_of(results.cells[cell], other)) or "failed",
+         *(ratio_text(ratios_of(results.cells[cell], other, column), less_is_better=True)
+           for _, column, _ in DETAILS)] for other in others for cell in cells], units=False)
 
 
 def compare(results: Throughput, rounds: Rounds, origin: str) -> Section:
     others = [name for name in next(iter(results.cells.values())) if name != OURS]
     blocks = [
         " ".join(score(results, other, rounds) for other in others),
-        "In each repeat, the three systems run one after another, and Wavetank's throughput is "
-        "divided by that of the other system. The column *ratio* has the median of these "
-        "quotients, so it may differ from the quotient of the two throughputs in the table. A "
-        "ratio is bold where Wavetank is slower.",
+        "The tables show ratios. In each repeat, the three systems run one after another, and "
+        "Wavetank's figure is divided by that of the other system. A ratio is the median of these "
+        "quotients. It is bold where Wavetank is worse.",
         "Wavetank and libraft run the same state machine, take snapshots at the same log sizes, "
         "and have a bare socket as their client. In addition, Wavetank handles a request and a "
         "reply for each write, and verifies a checksum of each command. etcd does more than both: "
@@ -180,7 +219,7 @@ def compare(results: Throughput, rounds: Rounds, origin: str) -> Section:
         "Each sync puts Wavetank's thread to sleep twice, while libraft uses the kernel's "
         "asynchronous writes. This difference is largest when many servers share few processors."]
     for cells in tables_of(results):
-        blocks += [caption(cells), by_system(results, cells)]
+        blocks += [caption(cells), ratio_table(results, cells, others)]
     blocks += ["The systems that Wavetank is compared with were set up like this:",
                "\n".join(f"- {other}: {results.conditions[other]}." for other in others)]
     return with_method(blocks, results, rounds, origin)
@@ -190,6 +229,10 @@ def costs(memory: str, recording: str, origin: str, memory_passed: bool) -> Sect
     """The first two are the tables of bench/memory and bench/recording."""
     if not memory_passed and "is missed" not in memory:
         raise Refused("bench/memory has failed")
+    # The throughput and the processor time without a recording are in the first section.
+    rows = [line.strip("| ").split(" | ") for line in recording.splitlines() if line[:2] == "| "]
+    changes = table(["payload", "in flight", "throughput", "CPU", "bytes per message and server"],
+                    [[row[column] for column in (0, 1, 3, 5, 6)] for row in rows[1:]])
     return section([
         "`bench/memory` writes values of 1 MB to three servers. It stops one server for a while, "
         "which must then catch up, and at the end it restarts all three. The first column is the "
@@ -197,10 +240,10 @@ def costs(memory: str, recording: str, origin: str, memory_passed: bool) -> Sect
         "addition to that data. All sizes are in MB.",
         memory.partition("The goal of")[0].strip(),  # the goal is for developers
         "`bench/recording` runs three servers alternately with and without "
-        "[`--record`](recordings.md). The throughput and the processor time are those without it. "
-        "Each column \"recorded\" says how the figure to its left changes with it. The last column "
-        "is the size of the recordings, which are on the same disk as the data.",
-        recording.strip(), origin], complete=memory_passed)
+        "[`--record`](recordings.md). The table shows how recording changes the throughput and "
+        "the processor time. The last column is the size of the recordings, which are on the same "
+        "disk as the data.",
+        changes, recording.strip().rpartition("\n\n")[2], origin], complete=memory_passed)
 
 
 def prediction(reports: dict[str, Any], rounds: Rounds, origin: str) -> Section:
@@ -281,7 +324,8 @@ def bugs_by_runs(hunts: dict[str, Hunt]) -> str:
                   *(f"{limit:,}" for limit in limits[1:])], rows, 2)
 
 
-def upstream_bugs(hunt: Any, first_try: Any, control_seeds: int, origin: str) -> Section:
+def upstream_bugs(hunt: Any, first_try: Any, control_seeds: int, adapter_lines: Sequence[int],
+                  origin: str) -> Section:
     """`hunt` and `first_try` are results of bench/upstream/hunt."""
     def share(results: Any, group: str = "") -> str:
         bugs = [bug for bug in results["bugs"] if group in ("", bug["group"])]
@@ -295,20 +339,26 @@ def upstream_bugs(hunt: Any, first_try: Any, control_seeds: int, origin: str) ->
                 f"{bug['cpu_seconds']:.1f}" if failure else ""]
 
     return section([
-        f"{share(hunt)} former bugs of etcd, hashicorp/raft and libraft are caught within "
-        f"{hunt['seconds']:g} s of processor time each. Of those that were chosen without "
-        f"knowledge of the checks, {share(first_try)} were caught at their first try.",
-        "Each bug was once fixed by the library's authors. A model-written edit in "
+        f"{share(first_try)} former bugs of etcd, hashicorp/raft and libraft were caught at the "
+        f"first try, each within {first_try['seconds']:g} s of processor time. A model chose them "
+        "without knowledge of the checks. On three other libraries, 16 of 22 were caught. That was "
+        "measured once, on version 0.6.0, with thorough adapters that were model-written with the "
+        "bugs known. Plain adapters found fewer.",
+        "These two counts are the best guide for your own Raft, although the samples are small. "
+        "The three other libraries are in C, C++ and Rust. Their adapters and edits are not in the "
+        "repository, so no command repeats that count.",
+        "Each bug of the table was once fixed by the library's authors. A model-written edit in "
         "`bench/upstream` puts it back into a repaired copy of Debian's source. That copy runs "
         "with its [thorough adapter](own-raft.md#an-adapter-that-hides-nothing), in the swarm and "
-        "in the folder `any_raft`. A bug counts only if the copy without it passes the same run."
+        f"in the folder `any_raft`. These adapters have about {round(min(adapter_lines), -2):,} to "
+        f"{round(max(adapter_lines), -2):,} lines. A bug counts only if the copy without it passes "
+        "the same run."
         + (f" These copies have no failure in {control_seeds:,} seeds of the swarm each."
            if control_seeds else ""),
-        "The checks and scenarios were written with the bugs e01 to e10 and h01 to h06 at hand, "
-        f"and catch {share(hunt, 'known')}. A model that had not seen Wavetank chose the others. "
-        "Their first try is the best estimate for unknown bugs, although the sample is small. "
-        f"Today, {share(hunt, 'blind')} are caught. `bench/upstream/missed.txt` explains each "
-        "miss.",
+        "The bugs e01 to e10 and h01 to h06 were at hand while the checks and scenarios were "
+        f"written, so they say little about unknown bugs. Today, {share(hunt, 'known')} are "
+        f"caught within {hunt['seconds']:g} s each, and so are {share(hunt, 'blind')} other bugs. "
+        "`bench/upstream/missed.txt` explains each miss.",
         table(["bug", "upstream fix", "defect", "caught by", "CPU, s"],
               map(row, hunt["bugs"]), text_columns=4),
         origin], True)
@@ -331,7 +381,7 @@ def planted_bugs(hunt: Hunt, general: Hunt, origin: str) -> Section:
         "A [planted bug](known-bugs.md) is a model-written patch that puts one mistake into "
         "Wavetank's own code. Most imitate a defect of a real Raft implementation. The random "
         "scenarios and the checks were developed with these bugs at hand, so expect a lower rate "
-        "for unknown bugs. [The list of bugs](../scenarios/bugs/README.md) has a row for each.",
+        "for unknown bugs.",
         "For each bug, `tools/mutants` tries seeds in order until a run fails. It hunts "
         f"{sum(bug.by_swarm for bug in hunt.bugs)} of the bugs with random scenarios "
         "(`wavetank run --swarm`), and any others with the scenario files that their patches name."
@@ -342,5 +392,6 @@ def planted_bugs(hunt: Hunt, general: Hunt, origin: str) -> Section:
         "order. If you test your own Raft, these counts do not apply: see the [bugs of other "
         "Rafts](#bugs-of-other-rafts-caught).",
         bugs_by_runs({"all": hunt, "`--no-conformance`": general}),
-        missed_in(general) and f"Not caught with `--no-conformance`: {missed_in(general)}.",
+        missed_in(general) and "The first line of `scenarios/bugs/ID.patch` describes each bug. "
+        f"These are not caught with `--no-conformance`: {missed_in(general)}.",
         origin], controls_pass and not missed_in(hunt))

@@ -60,26 +60,45 @@ class Throughput(WithFolder):
             {"messages": 2000, "acknowledged": 2000, "elapsed_ns": 162 * 10 ** 6},
             {"messages": 2000, "servers": 13, "acknowledged": 70}), LENIENT, "Origin.")
         self.assertTrue(section.complete)
-        self.assertIn("**Count** (messages/s; 4 B, 1 in flight)", section.text)
+        self.assertIn("**Count** (milliseconds for the whole burst; 4 B, 1 in flight)",
+                      section.text)
         self.assertIn("| load | 3 servers | 13 servers |", section.text)
-        self.assertIn("| 100 messages | 2,000 | 100 |\n| 2,000 messages | 12,300 | 700 † |",
+        self.assertIn("| 100 messages | 50 | 1,000 |\n| 2,000 messages | 162 | 2,860 † |",
                       section.text)
         words = " ".join(section.text.split())
         for fact in ["4.00 times as fast", "† The time limit",
                      "some method", "disk: a disk. Origin."]:
             self.assertIn(fact, words)
 
+    def test_a_load_has_one_throughput(self):
+        measured = self.read({"table_title": "Sustained", "messages": 0}, {"acknowledged": 700},
+                             {"servers": 5, "acknowledged": 300})
+        text = sections.cluster(measured, LENIENT, "").text
+        self.assertIn("| 1,000 | 2.00 | 9.00 | 30.0 | 25.0 |", text)
+        self.assertIn("| see above | 3,000 |", text)
+        recording = ("| payload | in flight | a | b | c | d | e |\n|--:|\n"
+                     "| 4 | 64 | 81,000 | -5% | 10 | +12% | 75 |\n\nNoise.\n")
+        self.assertIn("---: |\n| 4 | 64 | -5% | +12% | 75 |\n\nNoise.\n\nOrigin.",
+                      sections.costs("", recording, "Origin.", True).text)
+
+    def test_durations_are_sentences(self):
+        for method, words in [
+                ("2s for each measurement after 200ms of warm-up", "2 s, after a warm-up of 200 ms"),
+                ("a number of messages, for at most 5s, after 128 messages of warm-up",
+                 "warm-up of 128 messages, and may last at most 5 s."),
+                ('6s of warm-up in "Warm"', 'table "Warm", the warm-up lasts 6 s.')]:
+            self.assertIn(words, sections.duration_text(method))
+
     def test_lost_cells_are_bold_and_counted(self):
         section = sections.compare(self.read(
-            {}, {"system": "libraft", "elapsed_ns": 5 * 10 ** 7},
+            {}, {"system": "libraft", "elapsed_ns": 5 * 10 ** 7, "p99_ns": 1e6, "max_ns": 18e6},
             {"concurrency": 64}, {"concurrency": 64, "system": "libraft", "elapsed_ns": 10 ** 9}),
             LENIENT, "")
         words = " ".join(section.text.split())
         for fact in ["0.500 to 10.0 times", "slower in 1 of 2 cases", "its settings",
-                     "| ratio | p99, ms | slowest, ms | memory, MB | CPU, µs |",
-                     "| 1 in flight | wavetank | 1,000 | | 2.00 | 9.00 | 30.0 | 25.0 |",
-                     "| libraft | 2,000 | **0.500** | 2.00 | 9.00 | 30.0 | 25.0 |",
-                     "| libraft | 100 | 10.0 |"]:
+                     "| beside | load | throughput | p99 | slowest | memory | CPU |",
+                     "| libraft | 1 in flight | **0.500** | **2.00** | 0.500 | 1.00 | 1.00 |",
+                     "| libraft | 64 in flight | 10.0 |"]:
             self.assertIn(fact, words)
 
     def test_the_error_of_a_prediction_is_relative_to_the_real_cell(self):
@@ -100,7 +119,7 @@ class Throughput(WithFolder):
         section = sections.compare(self.read(*good * 3, *bad), STRICT, "")
         self.assertFalse(section.complete)
         for fact in ["libraft failed in 2 of 5 measurements", "no leader; 98 messages failed",
-                     "| libraft | 1,000 | 1.00 |", "failed ones are left out"]:
+                     "| libraft | 1.00 |", "failed ones are left out"]:
             self.assertIn(fact, " ".join(section.text.split()))
         self.assertNotIn("†", section.text)
         with self.assertRaisesRegex(noise.Refused, "fewer than 3"):
@@ -143,6 +162,17 @@ class OtherSections(WithFolder):
         self.assertIn("| wavetank, load, on | 900 | 3.00 | 2.00 | **0.250** |", text)
         noisy = results.read_speeds(*[file.read_text()] * 2, file.read_text().replace("00,", "0,"))
         self.assertRaises(noise.Refused, sections.simulator, noisy, STRICT, "")
+
+    def test_the_blind_count_of_other_rafts_comes_first(self):
+        def bug(group, caught):
+            return {"bug": "e01", "group": group, "fix": "", "defect": "", "cpu_seconds": 1,
+                    "failure": caught and {"rule": "crash", "scenario": "swarm", "seed": 1}}
+
+        hunt = {"seconds": 60, "bugs": [bug("known", True)] * 3 + [bug("blind", True)] * 2}
+        first_try = {"seconds": 120, "bugs": [bug("blind", True), bug("blind", None)]}
+        text = sections.upstream_bugs(hunt, first_try, 0, [604, 1221], "").text
+        self.assertRegex(" ".join(text.split()),
+                         "^1 of 2 .* 120 s.* 600 to 1,200 lines.* 3 of 3 .* 60 s.* 2 of 2 ")
 
     def hunt(self, runs, control_passes=True, runs_max=200):
         mutants = [{"id": f"B{i}", "hard": i == 1, "by_swarm": True, "runs": each,
@@ -239,6 +269,9 @@ class Noise(WithFolder):
         STRICT.check([[1, 1, 1], [1, 1, 1.5], [1, 1, 9]])
         self.assertRaises(noise.Refused, STRICT.check, [[1, 1, 1], [1, 1, 1.51], [1, 1, 9]])
 
+    def test_an_undisturbed_measurement_has_no_remark(self):
+        self.assertTrue(noise.Rounds(steal=[0, 0]).check([[1, 1, 1]]).endswith("1.0 times."))
+
     def test_a_plan_is_split_into_cells_and_repeats(self):
         self.assertEqual(parts.rounds_of("repeats: 2 table {a: [1,2] b: 3}table {c: 4}# [5,6]"),
                          [f"repeats: 1 table {{{cell}}}"
@@ -301,7 +334,7 @@ class Command(WithFolder):
     def test_one_part_changes_only_its_numbers_of_the_headline(self):
         self.figures()
         before = self.readme.read_text()
-        self.assertRegex(before, r"(?s)^before.*2 cores.*- 7 of 7. Model-written edits.*- 7 of 7"
+        self.assertRegex(before, r"(?s)^before.*2 cores.*- 7 of 7.\n- 7 of 7. These bugs are model"
                                  r".*commit 1,000 sequential.*1.00 times.*after")
         self.figures("cluster", tries=[{"acknowledged": 200}])
         self.assertEqual(self.readme.read_text(), before.replace("1,000", "2,000"))
