@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests tools/readme and its check of links, on small manuals in a temporary folder."""
+"""Tests tools/readme and its checks, on small manuals in a temporary folder."""
 
 import json
 import pathlib
@@ -12,6 +12,22 @@ import unittest
 TOOLS = pathlib.Path(__file__).resolve().parents[1]
 INDEX = "| pages |\n|---|\n| [a](a.md) |\n"
 MANUAL = {"README.md": "# Title\n", "docs/README.md": INDEX, "docs/a.md": "# A\n"}
+BUGS = """## <a id="old"></a>raft 1.2
+| bug | scenario | seeds | known before | newest version |
+|---|---|---|---|---|
+| Two leaders. | `a` | 1..5 | Yes: #1. | fixed |
+| A crash. | `b`, thorough | 1..9 | No report found. #2 is similar. | still there |
+## Others
+| not | counted |
+"""
+SUMMARY = """<!-- tools/readme writes this table from docs/bugs-found.md. -->
+
+| library | bugs | of these, unreported | example |
+|---|--:|--:|---|
+| raft 1.2 | 2 | 1 | Two leaders. |
+
+<!-- End of the generated table. -->
+"""
 
 
 def write(root, files):
@@ -101,6 +117,28 @@ class ReadmeTest(unittest.TestCase):
         for name in "docs/a.md", "tools/chat/README.md", "scenarios/hunt/README.md":
             self.assert_fails({name: page}, f"{name}: 'echo new' prints something else")
         self.assertEqual(check({"docs/a.md": page}, "--links")[0], 0)
+
+    def test_any_seed_may_find_the_failure_of_a_search(self):
+        page = "```console\n$ echo seed 12: two leaders # --stop-on-failure\nseed 3: %s\n```\n"
+        self.assertEqual(check({"README.md": page % "two leaders"}, "--file", "README.md")[0], 0)
+        for text in page % "a crash", page.replace("--stop-on-failure", "") % "two leaders":
+            self.assert_fails({"README.md": text}, "prints something else", "--file", "README.md")
+
+    def test_the_table_of_bugs_follows_its_evidence(self):
+        files = {"README.md": SUMMARY, "docs/bugs-found.md": BUGS,
+                 "docs/README.md": INDEX + "| [b](bugs-found.md) |\n"}
+        self.assertEqual(check(files, "--links")[0], 0)
+        for old, new, message in [("Yes: #1.", "No report found.", "the table of bugs differs"),
+                                  ("1.2", "1.3", "the table of bugs differs"),
+                                  ("1..9", "none", "needs a row with its scenario, its seeds")]:
+            self.assert_fails({**files, "docs/bugs-found.md": BUGS.replace(old, new)}, message,
+                              "--links")
+        self.assert_fails({**files, "README.md": ""}, "needs these two lines", "--links")
+        # This command fails unless the table is rewritten first.
+        block = "```console\n$ grep '| [2] |' README.md\n```\n"
+        stale = SUMMARY.replace("| 2 |", "| 7 |")
+        code, output = check({**files, "README.md": stale + block}, "--rewrite")
+        self.assertEqual(code, 0, output)
 
 
 if __name__ == "__main__":
