@@ -83,7 +83,7 @@ class Throughput(WithFolder):
 
     def test_durations_are_sentences(self):
         for method, words in [
-                ("2s for each measurement after 200ms of warm-up", "2 s, after a warm-up of 200 ms"),
+                ("2s for each measurement after 20ms of warm-up", "2 s, after a warm-up of 20 ms"),
                 ("a number of messages, for at most 5s, after 128 messages of warm-up",
                  "warm-up of 128 messages, and may last at most 5 s."),
                 ('6s of warm-up in "Warm"', 'table "Warm", the warm-up lasts 6 s.')]:
