@@ -5,8 +5,7 @@
  * of <wavetank/system.h>:
  *
  *  - Each start of a server has its own globals and its own heap. Their constructors run before
- *    wavetank_create. A crash frees everything: neither wavetank_destroy nor a destructor is
- * called.
+ *    wavetank_create. A crash frees everything, without wavetank_destroy or any destructor.
  *  - Each call of wavetank_create, _receive, _request, _operation, _order, _wake, _synced and
  *    _sync_failed has a new thread. It may wait, and the next calls begin meanwhile, but none
  *    before wavetank_create has returned. wavetank_wake is optional.

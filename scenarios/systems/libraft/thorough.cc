@@ -1,6 +1,6 @@
 // The thorough variant, built on top of adapter.cc. Each start of a server draws libraft's settings
 // and the ways to use it, because none of them must be equal on all servers. Its raft_io completes
-// requests late, in the orders that libraft's raft_uv allows. README.md lists what is drawn.
+// requests late, in the orders that libraft's raft_uv allows.
 #define LIBRAFT_THOROUGH
 #include "adapter.cc"  // NOLINT(bugprone-suspicious-include): it must stay a complete example
 
