@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <chrono>
 #include <deque>
+#include <map>
 #include <set>
 
 #include "core/base/output_file.h"
@@ -77,12 +78,18 @@ void locate_death(const OneRun& run, Finding* death) {
 }
 
 // The last inputs that a server began to handle in the event of the death, and then what it did.
+// If it has crashed and started again in that event, what the crash has lost comes first.
 std::vector<ToldLine> last_lines(Runner& runner, const OneRun& run, const Finding& death,
                                  Duration time_to_get_there) {
     constexpr std::size_t kEachMax = 3;
     std::deque<ToldLine> inputs;
     std::deque<ToldLine> results;
+    std::map<ServerId, ToldLine> losses;
     const auto keep = [&](const ToldLine& told) {
+        if (told.line.topic == TraceTopic::CrashLoss) {
+            losses.insert_or_assign(told.line.server, told);
+            return;
+        }
         if (told.is_input) {
             results.clear();
             if (!inputs.empty() && inputs.back().line.server != told.line.server) inputs.clear();
@@ -98,6 +105,12 @@ std::vector<ToldLine> last_lines(Runner& runner, const OneRun& run, const Findin
     const RunOutcome again =
         runner.run(run, {.last_event = death.event + 1, .tells_from = from}, display);
     if (has_digest(again.record)) return {};  // it died in the checks at the end
+    const auto loss = losses.find(inputs.empty() ? ServerId() : inputs.back().line.server);
+    if (loss != losses.end()) {
+        inputs.push_front(loss->second);
+        // A story that is too long would lose its first line.
+        while (results.size() > 1) results.pop_front();
+    }
     inputs.insert(inputs.end(), results.begin(), results.end());
     return {inputs.begin(), inputs.end()};
 }

@@ -39,7 +39,7 @@ worker::RunNote note_of(const ToldLine& told) {
     line.set_peer(told.line.peer.value());
     line.set_words(told.line.words);
     line.set_is_input(told.is_input);
-    line.set_is_log(told.line.topic == TraceTopic::Log);
+    line.set_topic(static_cast<uint32_t>(told.line.topic));
     return note;
 }
 
@@ -50,7 +50,7 @@ ToldLine told_in(const worker::RunNote::Line& line) {
              .server = ServerId(line.server()),
              .peer = ServerId(line.peer()),
              .words = line.words(),
-             .topic = line.is_log() ? TraceTopic::Log : TraceTopic::None},
+             .topic = static_cast<TraceTopic>(line.topic())},
             line.is_input()};
 }
 

@@ -243,7 +243,9 @@ void LibraryServer::crash_disk() {
     disk_.crash(on_crash_, &losses);
     const std::string words = words_of_losses(losses, std::move(of_linux));
     if (words.empty()) return;
-    trace(TraceKind::Wake, "its crash loses " + words);
+    World::TraceLine line{TraceKind::Wake, node_.id(), {}};
+    line.topic = TraceTopic::CrashLoss;
+    world_.trace(std::move(line), "its crash loses " + words);
     if (world_.observer() != nullptr) world_.observer()->on_library_loss(node_.id(), words);
 }
 

@@ -48,6 +48,7 @@ enum class TraceTopic : uint8_t {
     // the fault is Stall if term or role have changed.
     HeldUp,
     HeldUpInGap,  // the same, between two locks of one mutex; it always has a gist
+    CrashLoss,    // what the crash of a library's server has lost on its disk
 };
 
 struct TraceEvent {
