@@ -27,12 +27,17 @@ func init() {
 		s := &server{host: host, state: wavetank.State{Term: 1, First: 1}, asked: make(chan chan wavetank.State)}
 		go s.answer()
 		go s.call()
+		go func() {
+			for habit == "rests" { // each turn ends with a look
+				time.Sleep(10 * time.Millisecond)
+			}
+		}()
 		for i := 0; i == 0 || i < 3 && os.Getenv("CONTENDED") != ""; i++ {
 			go func() {
 				for time.Sleep(time.Millisecond); habit == "unlocks"; {
 					s.syncUnlocked()
 				}
-				for {
+				for habit != "rests" {
 					s.appendEntry()
 				}
 			}()
@@ -67,6 +72,9 @@ func (s *server) store() {
 func (s *server) appendEntry() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
+	if os.Getenv("EARLY") != "" {
+		time.Sleep(time.Millisecond)
+	}
 	s.state.Last++
 	if os.Getenv("WRITER") == "" {
 		s.store()

@@ -25,30 +25,40 @@ func (h *Host) isWholeDuringSyncs() bool {
 }
 
 // A mutex that was kept at the end of a turn without any sync. Its holder may wait for the timer of a group commit. But
-// the mutex may also guard a connection, and would then hide the state for ever. It is taken for the first kind if it is
-// first kept in a turn that changes the state, and is then unlocked at the end of a sync.
+// the mutex may also guard a connection, and would then hide the state for ever. The first such wait decides: the mutex
+// guards the state if it is unlocked just when a sync ends.
 type keptMutex struct {
 	isHarmless  bool // it hides nothing from now on
 	guardsState bool
-	until       int64 // when its present holder has waited too long; 0 if there is none
+	since       int64  // when the present wait began; 0 if there is none
+	changes     int    // of the state, during the first wait
+	countedIn   uint64 // the turn of the last one
 }
+
+// The holder itself may change the term, and then the log. After more changes, others must be making them.
+const changesOfHolderMax = 3
 
 // Returns whether a goroutine ends this turn with a mutex, and may be waiting for another goroutine's sync.
 func (h *Host) markClaimsBesideSync(hasChanged bool) (found bool) {
 	maySync := len(h.syncs) > 0 || len(h.waiting) > 0 || len(h.holdUps.held) > 0
+	timeout := scaled(h.ElectionTimeoutMin)
 	for i := range claims {
 		c := &claims[i]
 		if c.host != h || c.isShared || c.lock == h.whole || h.isWholeDuringSyncs() {
 			continue
 		}
 		if h.kept[c.lock] == nil && !maySync {
-			h.kept[c.lock] = &keptMutex{isHarmless: !hasChanged || c.awaitsSocket}
+			h.kept[c.lock] = &keptMutex{isHarmless: c.awaitsSocket}
 		}
 		if kept := h.kept[c.lock]; kept != nil {
-			if kept.until == 0 || kept.guardsState && maySync {
-				kept.until = faketime + scaled(h.ElectionTimeoutMin)
+			if kept.since == 0 {
+				kept.since = faketime
 			}
-			if kept.isHarmless = kept.isHarmless || faketime > kept.until; kept.isHarmless {
+			if hasChanged && !kept.guardsState && kept.countedIn != calls {
+				kept.changes, kept.countedIn = kept.changes+1, calls
+			}
+			isIdle := !maySync && faketime-kept.since > timeout && faketime-h.syncedAt > timeout
+			if kept.isHarmless = kept.isHarmless || isIdle || kept.changes > changesOfHolderMax; kept.isHarmless {
 				continue
 			}
 		}
@@ -82,7 +92,7 @@ func (h *Host) markClaimsOfSync() (count int) {
 func (h *Host) showWholeState(lock *sync.Mutex) {
 	if kept := h.kept[lock]; kept != nil {
 		kept.guardsState = kept.guardsState || h.syncedAt == faketime
-		kept.isHarmless, kept.until = kept.isHarmless || !kept.guardsState, 0
+		kept.isHarmless, kept.since = kept.isHarmless || !kept.guardsState, 0
 	}
 	for i := range claims {
 		claims[i].spansSync = claims[i].spansSync && claims[i].lock != lock // the others have only waited for it

@@ -221,8 +221,7 @@ func (h *Host) call(what func()) {
 			unlockThread()
 		}
 		h.hurryHoldUps(before.term != h.state.term || before.role != h.state.role)
-		hasChanged := before != *h.state && before != C.wt_state{} // a start is no change
-		if h.mayBeHalfChanged(hasChanged) && h.state.role != C.WT_NOT_KNOWN_YET {
+		if h.mayBeHalfChanged(before != *h.state) && h.state.role != C.WT_NOT_KNOWN_YET {
 			h.state.role |= C.WT_HALF_CHANGED
 		}
 		h.machine.poller.passDeadlines()
