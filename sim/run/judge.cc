@@ -300,13 +300,18 @@ void Judge::compare_states(const FinalState& state, Checks& checks) {
                                           : "");
         }
     }
+    const auto is_witness = [](const auto& each) { return each.machine_use == MachineUse::None; };
+    const bool has_witness = std::ranges::any_of(state.servers, is_witness);
+    if (has_witness) checks.lost("a majority that needs a witness", "it may be unable to elect");
     if (!saw_applied_ && can_.simulated) {
         return checks.skipped(kCheckOfStates, "no server has shown a state");
     }
     // Only servers at the same index were compared. Entries for the time may have left each at
     // another one.
     checks.made_if(compared > digests.size(), kCheckOfStates,
-                   compared == 1 ? "there is only one member" : "the servers have not caught up");
+                   compared != 1 ? "the servers have not caught up"
+                   : has_witness ? "only one member has a state machine"
+                                 : "there is only one member");
 }
 
 void Judge::list_checks(Checks& checks) const {

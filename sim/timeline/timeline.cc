@@ -211,6 +211,9 @@ Timeline::Failure Timeline::failure_of(Demand demand, const Step& step, const Ex
         failed.too_high = servers.number_at(first, question).value_or(0) > question.max;
         servers.add_seen_at(first, question, &signature);
     }
+    if (const std::string of_witness = advice_on_witness(parts_.world);
+        !of_witness.empty() && !cluster.leader_is_healthy())
+        advice += of_witness;
     std::string reasons;
     for (const Reason& reason :
          reasons_for(failed, parts_.world, parts_.clients, parts_.faults.requests())) {

@@ -97,6 +97,20 @@ std::pair<Term, LogIndex> end_of_log(const Node& node) {
 
 }  // namespace
 
+std::string advice_on_witness(const World& world) {
+    for (uint32_t i = 0; i < world.servers(); ++i) {
+        const Node& witness = world.node(i);
+        if (!witness.running() || witness.machine_use() != MachineUse::None) continue;
+        for (uint32_t k = 0; k < world.servers(); ++k) {
+            const Node& other = world.node(k);
+            if (!other.serves() || other.facts().last >= witness.facts().last) continue;
+            return fmt::format("; the witness has a longer log than server {}, and never leads",
+                               other.id().value());
+        }
+    }
+    return "";
+}
+
 std::string advice_on_no_leader(const World& world) {
     if (current_leader(world)) return "";
     std::vector<const Node*> voters = running_servers(world);

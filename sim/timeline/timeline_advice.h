@@ -14,5 +14,7 @@ namespace wavetank {
 std::string advice_on(const Expect& question, uint64_t value, const World& world);
 // The same if there is no leader, and a voter with priority 0 is ahead of all that could lead.
 std::string advice_on_no_leader(const World& world);
+// The same if the witness of another Raft has a longer log than a server that could lead.
+std::string advice_on_witness(const World& world);
 
 }  // namespace wavetank

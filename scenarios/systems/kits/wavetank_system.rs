@@ -14,6 +14,7 @@ pub const VERSION: u32 = 5;
 pub const FOLLOWER: u32 = 0;
 pub const CANDIDATE: u32 = 1;
 pub const LEADER: u32 = 2;
+pub const WITNESS: u32 = 8;
 
 // For wavetank_order, wavetank_unsupported_orders, wavetank_disk_faults and wavetank_traits.
 pub const TRANSFER: i32 = 1;
