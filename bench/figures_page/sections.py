@@ -341,9 +341,9 @@ def upstream_bugs(hunt: Any, first_try: Any, control_seeds: int, adapter_lines: 
     return section([
         f"{share(first_try)} former bugs of etcd, hashicorp/raft and libraft were caught at the "
         f"first try, each within {first_try['seconds']:g} s of processor time. A model chose them "
-        "without knowledge of the checks. On three other libraries, 16 of 22 were caught. That was "
-        "measured once, on version 0.6.0, with thorough adapters that were model-written with the "
-        "bugs known. Plain adapters found fewer.",
+        "without knowledge of the checks. A separate trial on three other libraries caught 16 of "
+        "22. It was made once, on version 0.6.0, and its thorough adapters were model-written with "
+        "the bugs known. Plain adapters found fewer.",
         "These two counts are the best guide for your own Raft, although the samples are small. "
         "The three other libraries are in C, C++ and Rust. Their adapters and edits are not in the "
         "repository, so no command repeats that count.",
