@@ -28,7 +28,7 @@ func init() {
 		go s.answer()
 		go s.call()
 		go func() {
-			for habit == "rests" { // each turn ends with a look
+			for os.Getenv("TICKS") != "" { // each turn ends with a look
 				time.Sleep(10 * time.Millisecond)
 			}
 		}()

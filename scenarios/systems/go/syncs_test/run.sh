@@ -29,7 +29,7 @@ done
 # A group commit is also recognized if its first wait changes nothing, or its first sync is slow.
 EARLY=yes WRITER=groups gives appends 0
 sed 's/"5ms"/"400ms"/; s/"500ms"/"2s"/' calm.textproto >slow.textproto
-WRITER=groups gives appends 0 slow
+TICKS=yes WRITER=groups gives appends 0 slow
 
 # The mutex of a connection hides the state only once, and not for long.
 for CALL in 3ms 1h; do
@@ -38,7 +38,7 @@ done
 
 # It also stops hiding a state that no longer changes.
 { cat calm.textproto && echo 'step { at: "400ms" expect { metric: TERM min: 1 } }'; } >shown.textproto
-gives rests 0 shown
+TICKS=yes gives rests 0 shown
 
 gives look_asks 0
 gives look_locks 2 && says "adapter's Look must not block" && says 'main.go:[0-9]+'
