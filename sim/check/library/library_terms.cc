@@ -17,6 +17,7 @@ void LibraryTerms::on_start(ServerId server) {
 void LibraryTerms::on_step(const LibraryStep& now) {
     Server& server = servers_[now.server];
     server.lowest = std::min(server.lowest, now.current_term);
+    if (server.voters != now.voters) server.voters = now.voters;
     if (now.wins) leaders_.try_emplace(now.current_term, now.server);
     if (now.vote && !leaders_.contains(now.current_term)) {
         Candidacy& candidacy = candidacies_[{now.current_term, now.vote}];
@@ -68,10 +69,18 @@ bool LibraryTerms::has_won_without(const LibraryStep& now) const {
     const auto leader = leaders_.find(now.current_term);
     if (leader != leaders_.end()) return leader->second == now.vote;
     const Candidacy& candidacy = candidacies_.at({now.current_term, now.vote});
-    const auto votes = std::ranges::count_if(candidacy.voters, [&](ServerId voter) {
-        return voter == now.vote || (voter != now.server && candidacy.votes.contains(voter));
-    });
-    return 2 * static_cast<std::size_t>(votes) > candidacy.voters.size();
+    const auto has_majority_of = [&](const std::vector<ServerId>& voters) {
+        const auto votes = std::ranges::count_if(voters, [&](ServerId voter) {
+            return voter == now.vote || (voter != now.server && candidacy.votes.contains(voter));
+        });
+        return 2 * static_cast<std::size_t>(votes) > voters.size();
+    };
+    if (has_majority_of(candidacy.voters)) return true;
+    // If the winner has not even shown its term, those were the voters of a follower, which may
+    // lag.
+    const auto winner = servers_.find(now.vote);
+    return !candidacy.votes.contains(now.vote) && winner != servers_.end() &&
+           has_majority_of(winner->second.voters);
 }
 
 // A vote no longer matters if its candidate has lost or given up. A vote that cannot be stored may

@@ -39,6 +39,7 @@ class LibraryTerms {
         Term shown;    // in its last step, if no sync was under way
         // Its term was too low until a message raised it. A slow start would have read the disk.
         bool relearns = false;
+        std::vector<ServerId> voters;  // in its last step
     };
     struct Candidacy {
         std::vector<ServerId> voters;  // of the candidate

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/env/administration.h"
@@ -178,6 +179,18 @@ TEST_F(LibraryGroupTest, AFollowerMayNoteAWinnerThatDoesNotShowItsRoleYet) {
     show(3, {.term = 2, .vote = 2});
     show(1, {.term = 2, .vote = 2});
     EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(LibraryGroupTest, AFollowerMayNoteTheOnlyVoterBeforeThatShowsItsTerm) {
+    const std::vector<ServerId> old_voters = std::exchange(voters_, {ServerId(2)});
+    show(2, {.term = 1, .vote = 2});
+    voters_ = old_voters;
+    show(1, {.term = 2, .vote = 1, .role = Role::Candidate});
+    show(1, {.term = 2, .vote = 2});
+    EXPECT_THAT(found(), IsEmpty());
+    show(3, {.term = 3, .vote = 3, .role = Role::Candidate});
+    show(3, {.term = 3, .vote = 1});  // server 1 needs this vote
+    EXPECT_THAT(found(), ElementsAre(testing::StartsWith("vote truth: server 3")));
 }
 
 TEST_F(LibraryGroupTest, AnOldEntryThatAllVotersHaveMayBeCommitted) {
