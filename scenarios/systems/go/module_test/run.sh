@@ -72,4 +72,4 @@ echo "== the journal, and a hang"
 "$wavetank" run "$kit/journal_test/faults.textproto" --seeds 1..20 --jobs 1 --quiet --system ./journal.so
 "$kit/build.sh" "$kit/test" hangs.so
 "$wavetank" run "$kit/../template/election.textproto" --seed 1 --system ./hangs.so --timeout 5 --details >hangs.txt || true
-grep -A 12 -m 1 -F '[sync.Mutex.Lock]' hangs.txt | grep 'server)\.Look' || fail "hangs.txt does not show the mutex"
+grep -A 12 -m 1 -F '[sync.Mutex.Lock]' hangs.txt | grep 'server)\.await' || fail "hangs.txt does not show the mutex"
