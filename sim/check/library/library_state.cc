@@ -100,6 +100,8 @@ void LibraryState::note_removal(const LibraryStep& now, Server& server, LogIndex
 }
 
 void LibraryState::follow_log(const LibraryStep& now, Server& server, LogIndex from) {
+    // Compacted entries come back if a crash loses the snapshot. They may never have been shown.
+    if (now.first_index < server.first) from = now.first_index;
     server.first = now.first_index;
     server.loaded = now.loaded;
     server.log.resize(now.last_index.value() + 1);

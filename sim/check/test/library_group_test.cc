@@ -193,6 +193,14 @@ TEST_F(LibraryGroupTest, AFollowerMayNoteTheOnlyVoterBeforeThatShowsItsTerm) {
     EXPECT_THAT(found(), ElementsAre(testing::StartsWith("vote truth: server 3")));
 }
 
+TEST_F(LibraryGroupTest, AnEntryThatWasCompactedUnseenMayComeBack) {
+    show(1, {.term = 1, .log = {1, 1}, .snapshot = 1});
+    restart(1);
+    show(1, {.term = 2, .role = Role::Leader, .log = {1, 1}});
+    show(1, {.term = 2, .role = Role::Leader, .log = {1, 1}});
+    EXPECT_THAT(found(), IsEmpty());
+}
+
 TEST_F(LibraryGroupTest, AnOldEntryThatAllVotersHaveMayBeCommitted) {
     for (const uint32_t server : {2U, 3U}) show(server, {.term = 2, .log = {1}});
     show(1, {.term = 2, .role = Role::Leader, .log = {1}});
