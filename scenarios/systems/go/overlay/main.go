@@ -91,7 +91,9 @@ func main() {
 	replace := map[string]string{}
 	for name, text := range changedFiles(source, minor, isProgram) {
 		changed := filepath.Join(folder, strings.ReplaceAll(name, "/", "_"))
-		check(os.WriteFile(changed, text, 0o644))
+		// Go's cache would otherwise keep the paths of the same Go in another folder, and results would take these
+		// files for the library's.
+		check(os.WriteFile(changed, append(text, "\n// In "+source+"\n"...), 0o644))
 		replace[filepath.Join(source, name)] = changed
 	}
 	list, err := json.MarshalIndent(map[string]interface{}{"Replace": replace}, "", "  ")
