@@ -36,9 +36,9 @@ for CALL in 3ms 1h; do
     CALL=$CALL WRITER=groups gives leads 1 && says 'election safety'
 done
 
-# It also stops hiding a state that no longer changes.
+# It also stops hiding a state that no longer changes, even if nothing else wakes the server.
 { cat calm.textproto && echo 'step { at: "400ms" expect { metric: TERM min: 1 } }'; } >shown.textproto
-TICKS=yes gives rests 0 shown
+gives rests 0 shown
 
 gives look_asks 0
 gives look_locks 2 && says "adapter's Look must not block" && says 'main.go:[0-9]+'

@@ -32,6 +32,7 @@ func wavetank_create(host *C.wt_host) unsafe.Pointer {
 		syncs:              map[uint64]chan bool{},
 		kept:               map[*sync.Mutex]*keptMutex{},
 		alarm:              never,
+		hiddenUntil:        never,
 		files:              map[string]*C.char{},
 	}
 	self := unsafe.Pointer(h.state)

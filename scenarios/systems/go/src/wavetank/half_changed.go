@@ -57,9 +57,16 @@ func (h *Host) markClaimsBesideSync(hasChanged bool) (found bool) {
 			if hasChanged && !kept.guardsState && kept.countedIn != calls {
 				kept.changes, kept.countedIn = kept.changes+1, calls
 			}
-			isIdle := !maySync && faketime-kept.since > timeout && faketime-h.syncedAt > timeout
+			idleAt := kept.since + timeout
+			if h.syncedAt > kept.since {
+				idleAt = h.syncedAt + timeout
+			}
+			isIdle := !maySync && faketime >= idleAt
 			if kept.isHarmless = kept.isHarmless || isIdle || kept.changes > changesOfHolderMax; kept.isHarmless {
 				continue
+			}
+			if !maySync {
+				h.hiddenUntil = least(h.hiddenUntil, idleAt)
 			}
 		}
 		c.spansSync, found = true, true

@@ -144,9 +144,10 @@ type Host struct {
 	files       map[string]*C.char
 	machine     machine
 
-	kept     map[*sync.Mutex]*keptMutex
-	syncedAt int64 // when the last sync ended
-	holdUps  holdUps
+	kept        map[*sync.Mutex]*keptMutex
+	syncedAt    int64 // when the last sync ended
+	hiddenUntil int64 // it needs a turn then, so that its state shows again
+	holdUps     holdUps
 }
 
 func (h *Host) name(file string) *C.char {

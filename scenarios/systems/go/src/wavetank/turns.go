@@ -197,7 +197,7 @@ func (h *Host) call(what func()) {
 	if OwnSocketsAndFiles {
 		advanceWall()
 	}
-	current, h.whole = h, nil
+	current, h.whole, h.hiddenUntil = h, nil, never
 	h.switchHoldUps()
 	h.release()
 	if h.machine.poller.due <= faketime {
@@ -300,7 +300,7 @@ func run(job func()) {
 func setAlarms() {
 	next := timeSleepUntil()
 	for _, h := range alive {
-		at := least(next, h.machine.poller.due)
+		at := least(least(next, h.hiddenUntil), h.machine.poller.due)
 		if len(h.waiting) > 0 || at < faketime {
 			at = faketime
 		}
