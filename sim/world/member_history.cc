@@ -28,7 +28,8 @@ bool MemberHistory::on_step(ServerId server, const ServerFacts& facts, Instant n
         }
         const bool is_that_leader = later && facts.term == open.later_term;
         if (is_that_leader && !open.has_gone_on && facts.applied > open.later_last) {
-            open.later_last = facts.last;
+            // It may show only the entries that it has stored, but use later members already.
+            open.later_last = std::max(facts.last, facts.members_index);
             open.has_gone_on = true;
         }
         const bool over = is_that_leader && open.has_gone_on && facts.applied >= open.later_last;
