@@ -84,7 +84,7 @@ func (s *server) appendEntry() {
 		<-stored
 	}
 	s.terms = append(s.terms, 1)
-	if s.state.Role = wavetank.Follower; habit == "leads" && s.state.Last == 40 { // until the end of the next change
+	if s.state.Role = wavetank.Follower; habit == "leads" && s.state.Last == 20 { // until the end of the next change
 		s.state.Role = wavetank.Leader
 	}
 }
