@@ -28,7 +28,7 @@ COMMANDS = {
     "hunt": "input -j1 --causes 1 --duration 200ms",
     "measure": "input -j1 --seed 1 --set step=",
     "explain": "input --seed 1",
-    "shrink": "input --seed 1 -j1 --duration 200ms",
+    "shrink": "input --seed 1 -j1",
     "replay": "input --seed 1",
     "diff": "./differing input --seed 1",
     "check": "input",
