@@ -90,7 +90,9 @@ func (s *server) appendEntry() {
 }
 
 func (s *server) answer() {
-	s.kept.Lock()
+	if os.Getenv("NO_CONNECTION") == "" {
+		s.kept.Lock()
+	}
 	for to := range s.asked {
 		to <- s.state
 	}

@@ -33,8 +33,12 @@ TICKS=yes WRITER=groups gives appends 0 slow
 
 # The mutex of a connection hides the state only once, and not for long.
 for CALL in 3ms 1h; do
-    CALL=$CALL WRITER=groups gives leads 1 && says 'election safety'
+    CALL=$CALL WRITER=groups gives leads 1 && says 'election safety' && says 'kept a mutex'
 done
+# A result says so, also if it is a pass. It says nothing of a mutex that is kept only for group commits.
+gives appends 0 && says 'did not check every state'
+CALL=3ms NO_CONNECTION=yes WRITER=groups gives appends 0 && says 'did not check every state'
+NO_CONNECTION=yes WRITER=groups gives appends 0 && is_silent_on 'kept a mutex'
 
 # It also stops hiding a state that no longer changes, even if nothing else wakes the server.
 { cat calm.textproto && echo 'step { at: "400ms" expect { metric: TERM min: 1 } }'; } >shown.textproto

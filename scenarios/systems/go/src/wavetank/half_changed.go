@@ -30,6 +30,7 @@ func (h *Host) isWholeDuringSyncs() bool {
 type keptMutex struct {
 	isHarmless  bool // it hides nothing from now on
 	guardsState bool
+	hasHidden   bool   // a change of the state
 	since       int64  // when the present wait began; 0 if there is none
 	changes     int    // of the state, during the first wait
 	countedIn   uint64 // the turn of the last one
@@ -37,6 +38,16 @@ type keptMutex struct {
 
 // The holder itself may change the term, and then the log. After more changes, others must be making them.
 const changesOfHolderMax = 3
+
+// The kit has guessed that the mutex does not guard the state. If it is right, it has hidden whole states for nothing.
+// If it is wrong, it shows half-changed ones from now on.
+func (k *keptMutex) noteGuess() {
+	if k.isHarmless && k.hasHidden {
+		Note(Check{"every state of a server", "a goroutine kept a mutex while it waited for something other than a sync. " +
+			"The first changes under that mutex were not judged, and later ones may have been judged half done. " +
+			"If Look and Entry always fit together, set wavetank.JudgeDuringSyncs (docs/go.md)"})
+	}
+}
 
 // Returns whether a goroutine ends this turn with a mutex, and may be waiting for another goroutine's sync.
 func (h *Host) markClaimsBesideSync(hasChanged bool) (found bool) {
@@ -63,8 +74,10 @@ func (h *Host) markClaimsBesideSync(hasChanged bool) (found bool) {
 			}
 			isIdle := !maySync && faketime >= idleAt
 			if kept.isHarmless = kept.isHarmless || isIdle || kept.changes > changesOfHolderMax; kept.isHarmless {
+				kept.noteGuess()
 				continue
 			}
+			kept.hasHidden = kept.hasHidden || hasChanged
 			if !maySync {
 				h.hiddenUntil = least(h.hiddenUntil, idleAt)
 			}
@@ -100,6 +113,7 @@ func (h *Host) showWholeState(lock *sync.Mutex) {
 	if kept := h.kept[lock]; kept != nil {
 		kept.guardsState = kept.guardsState || h.syncedAt == faketime
 		kept.isHarmless, kept.since = kept.isHarmless || !kept.guardsState, 0
+		kept.noteGuess()
 	}
 	for i := range claims {
 		claims[i].spansSync = claims[i].spansSync && claims[i].lock != lock // the others have only waited for it
