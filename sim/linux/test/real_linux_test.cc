@@ -90,6 +90,17 @@ std::string names_in(Side& side, const std::string& path) {
     return fmt::format("{} {}", std::min(folder, 0L), names);
 }
 
+// Two errors apply if a file is moved onto a folder above it, and a name ends with a slash. It
+// depends on the version of Linux which of them it returns.
+long result_of_rename(Side& side, const std::string& from, const std::string& to) {
+    struct stat status {};
+    const bool is_folder =
+        side(SYS_newfstatat, side.folder, from.c_str(), &status, 0) == 0 && S_ISDIR(status.st_mode);
+    const bool has_wrong_slash = !is_folder && (from.ends_with('/') || to.ends_with('/'));
+    const long result = side(SYS_renameat, side.folder, from.c_str(), side.folder, to.c_str());
+    return has_wrong_slash && result == -ENOTEMPTY ? -ENOTDIR : result;
+}
+
 std::string step_of_paths(Side& side, Dice& dice) {
     const std::string one = dice.path();
     const std::string other = dice.path();
@@ -107,8 +118,7 @@ std::string step_of_paths(Side& side, Dice& dice) {
             return said("rmdir", side(SYS_unlinkat, side.folder, one.c_str(), AT_REMOVEDIR));
         case 4:
         case 5:
-            return said("rename",
-                        side(SYS_renameat, side.folder, one.c_str(), side.folder, other.c_str()));
+            return said("rename", result_of_rename(side, one, other));
         case 6:
             return said("link",
                         side(SYS_linkat, side.folder, one.c_str(), side.folder, other.c_str(), 0));
