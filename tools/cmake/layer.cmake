@@ -6,8 +6,8 @@
 #   - a test program core_raft_test of all test/*_test.cc, registered with ctest test by test.
 # Headers are not listed. A subfolder without a CMakeLists.txt is a part of the layer.
 
-# Layers whose speed nobody notices: they read or draw scenarios, read options, or write reports.
-set(WAVETANK_COLD_LAYERS "^(core/(config|discovery|process|service)|reports|scenarios/(generate|hunt|language|measure|recorded|reduce|run)|sim/explain|tools/(cluster|real|relay|throughput$|wavetank))")
+# Layers whose speed nobody notices: they read, draw or set up scenarios, read options, or write reports.
+set(WAVETANK_COLD_LAYERS "^(core/(config|discovery|process|service)|reports|scenarios/(generate|hunt|language|measure|recorded|reduce|run)|sim/(explain|setup)|tools/(cluster|real|relay|throughput$|wavetank))")
 # Layers whose files include Asio.
 set(WAVETANK_ASIO_LAYERS "^(core/(http|tcp)|tools/(applications/(files/chunks|job_queue/beanstalk)|real|relay|throughput/load))")
 # Layers that work at every event or request.
