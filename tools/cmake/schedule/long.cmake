@@ -8,7 +8,10 @@ set(long_tests
     student_system kit_journal threads_race_LostWakeUp "sabotage_(maelstrom|mit_labs).*"
     "maelstrom_(raft|wrong_read|spins|java|ruby)" "mit_labs_(example|example_with_snapshots|snapshots)"
     "operator_files_.*" "between_backups_.*_log" SystemTest.HuntFindsTheBug student_with_a_short_log_is_told_so
-    "ProductionCore.IsAcceptedW.*" "slow_(entries_held_up|one_instant)")
+    "ProductionCore.IsAcceptedW.*" "slow_(entries_held_up|one_instant)"
+    "threads_(raft_passes_and_repeats|library_that_spins_at_entry)" "saved_(libraries|new_process)"
+    "student_(early_findings|retry_loop|size_limit|without_effect)" SystemTest.ShrunkScenariosArePossible
+    Defaults.AnOmittedFieldMeansItsDefault LinearizabilityRandom.EnginesAgreeWithEachOther)
 # Other projects: those of users, other Rafts and programs, and earlier releases.
 list(APPEND long_tests
     install_prefix subdirectory "SystemTest.NewProjects.*" "kit_project_(rust|go)" go_installed_kit_repeats

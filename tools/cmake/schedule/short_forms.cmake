@@ -13,6 +13,8 @@ foreach(application chat election files job_queue stack)
     short_form(${application}_scenarios ${application} run tools/applications/${application}/scenarios --seeds 1..2)
 endforeach()
 short_form(student_system wavetank run --swarm --system ${systems}/libstudent.so --seeds 1..30)
+short_form(threads_raft_passes_and_repeats wavetank run --swarm --system ${systems}/libthreaded_raft.so
+    --seeds 1..20 --check-determinism)
 short_form(kit_journal wavetank run scenarios/systems/kits/test/journal.textproto
     --system ${systems}/libkit_journal.so --seeds 1..3)
 short_form(maelstrom_raft wavetank run --swarm --system ${systems}/maelstrom_raft.so --seed 1 --check-determinism)
