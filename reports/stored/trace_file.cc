@@ -1,42 +1,31 @@
-// Calls write(2) once per line, so a line is not lost if this process dies directly afterwards.
+// Flushes each line, so a line is not lost if this process is killed directly afterwards.
 #include "reports/stored/trace_file.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
+#include <utility>
 
 #include "core/base/output_file.h"
 #include "reports/stored/record_format.h"
 
 namespace wavetank {
 
-Result<std::unique_ptr<TraceFile>> TraceFile::create(const std::string& path) {
-    const Result<FileDestination> place = follow_links(path);
-    const int mode = place.ok() && is_appended_to(place.value()) ? O_APPEND : O_TRUNC;
-    const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | mode | O_CLOEXEC, 0666);
-    if (descriptor < 0) {
-        return Error{fmt::format("cannot write the trace '{}': {}", path, std::strerror(errno))};
-    }
-    return std::unique_ptr<TraceFile>(new TraceFile(descriptor));
+TraceFile::TraceFile(std::string path) : path_(std::move(path)) {
+    const Result<FileDestination> place = follow_links(path_);
+    out_.open(path_, place.ok() && is_appended_to(place.value()) ? std::ios::app : std::ios::trunc);
+    if (!out_) error_ = errno;
 }
 
-TraceFile::~TraceFile() {
-    ::close(descriptor_);
+void TraceFile::write(const TraceEvent& event) {
+    if (out_ && !(out_ << trace_event_to_json(event) << std::endl)) error_ = errno;
 }
 
-void TraceFile::on_event(const TraceEvent& event) {
-    const std::string line = trace_event_to_json(event) + "\n";
-    std::string_view rest = line;
-    while (ok_ && !rest.empty()) {
-        const ssize_t written = ::write(descriptor_, rest.data(), rest.size());
-        if (written > 0)
-            rest.remove_prefix(static_cast<std::size_t>(written));
-        else if (errno != EINTR)
-            ok_ = false;
-    }
+std::optional<std::string> TraceFile::problem() const {
+    if (out_ || error_ == EPIPE) return std::nullopt;
+    return fmt::format("cannot write '{}': {}; the trace is not complete", path_,
+                       std::strerror(error_));
 }
 
 }  // namespace wavetank

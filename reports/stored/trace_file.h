@@ -1,32 +1,29 @@
 // A trace file: newline-delimited JSON with one TraceEvent (run_record.proto) per line. Each line
-// is written when its event happens. So a run that crashes leaves a trace up to its last events.
+// is written when its event arrives. So a run that crashes leaves a trace up to its last events.
 #pragma once
 
-#include <memory>
+#include <fstream>
+#include <optional>
 #include <string>
 
-#include "core/base/result.h"
 #include "sim/record/trace.h"
 
 namespace wavetank {
 
-class TraceFile : public TraceSink {
+class TraceFile {
  public:
-    // Creates the file, or empties it.
-    static Result<std::unique_ptr<TraceFile>> create(const std::string& path);
-    ~TraceFile() override;
-    TraceFile(const TraceFile&) = delete;
-    TraceFile& operator=(const TraceFile&) = delete;
+    // Creates the file, or empties it. A stream is appended to.
+    explicit TraceFile(std::string path);
 
-    void on_event(const TraceEvent& event) override;
-    // False after a line could not be written, for example because the disk is full.
-    bool ok() const { return ok_; }
+    void write(const TraceEvent& event);
+    // Why the trace is not complete. A reader that has closed its pipe, as `head` does, is no
+    // problem. Requires that SIGPIPE is ignored.
+    std::optional<std::string> problem() const;
 
  private:
-    explicit TraceFile(int descriptor) : descriptor_(descriptor) {}
-
-    int descriptor_;
-    bool ok_ = true;
+    const std::string path_;
+    std::ofstream out_;
+    int error_ = 0;  // the value of errno after the first failed call
 };
 
 }  // namespace wavetank

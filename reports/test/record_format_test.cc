@@ -182,16 +182,13 @@ TEST(Trace, LinesAreNarratedAndWrittenAsJson) {
     EXPECT_EQ(narration_line({.number = 1, .kind = TraceKind::Fault, .words = "heal"}),
               "      1    0.000000 fault   -     heal");
     const std::string path = testing::TempDir() + "/trace.ndjson";
-    {
-        Result<std::unique_ptr<TraceFile>> file = TraceFile::create(path);
-        ASSERT_TRUE(file.ok());
-        file.value()->on_event(event);
-        EXPECT_TRUE(file.value()->ok());
-    }
+    TraceFile file(path);
+    file.write(event);
+    EXPECT_EQ(file.problem(), std::nullopt);
     EXPECT_EQ(content_of(path),
               "{\"number\":12,\"at_nanos\":\"1500000000\",\"kind\":\"deliver\",\"server\":2,"
               "\"peer\":1,\"words\":\"say \\\"hello\\\"\\nagain\"}\n");
-    EXPECT_FALSE(TraceFile::create("/nowhere/at/all").ok());
+    EXPECT_NE(TraceFile("/nowhere/at/all").problem(), std::nullopt);
 }
 
 TEST(FailureFolder, HoldsWhatIsNeededToReproduce) {

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <memory>
 
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
@@ -13,7 +12,6 @@
 #include "reports/narration.h"
 #include "reports/stored/event_digests.h"
 #include "reports/stored/record_format.h"
-#include "reports/stored/trace_file.h"
 #include "scenarios/run/new_process.h"
 #include "sim/explain/story.h"
 #include "sim/record/oracles.h"
@@ -181,19 +179,11 @@ void explain_and_write(const OneRun& run, const OneRunOptions& options, MadeRun*
 MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListener& listener,
                  bool twice) {
     MadeRun made;
-    std::unique_ptr<TraceFile> trace;
-    if (!options.trace_file.empty()) {
-        Result<std::unique_ptr<TraceFile>> file = TraceFile::create(options.trace_file);
-        if (file.ok())
-            trace = std::move(file.value());
-        else
-            made.problems.push_back(file.error().message);
-    }
     NumberedNarrator narrator(options.narrate.value_or(TraceFilter()), listener.narrated,
                               options.narration_width);
     Outline outline;
     std::optional<LineTeller> teller;
-    TraceSink* sink = trace.get();
+    TraceSink* sink = nullptr;
     if (options.narrate) {
         sink = &narrator;
     } else if (options.outlines) {
@@ -218,10 +208,6 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
         listener.narrated(first.record.events, outline.text(options.narration_width));
     made.record = std::move(first.record);
     made.states = std::move(first.states);
-    if (trace != nullptr && !trace->ok()) {
-        made.problems.push_back(
-            fmt::format("cannot write '{}': the trace is not complete", options.trace_file));
-    }
     if (first.out_of_time) {
         add_time_out(run.setup, made.record, "the run", first.busiest_link, &made.record);
     } else if (options.judges_history_so_far) {

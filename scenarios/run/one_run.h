@@ -24,11 +24,10 @@ struct OneRunOptions {
     bool lists_checks = true;  // also if the run passes
     uint64_t last_event = UINT64_MAX;
     bool tells_story = false;             // of a failure
-    std::string trace_file = {};          // empty: no trace
     std::string event_digests_file = {};  // written if the run does not pass; empty: never
     bool keeps_event_digests = false;
     std::vector<ServerId> describe = {};  // the servers whose states are wanted at the end
-    // One of these three, instead of a trace file. Narration and outline go to `narrated`.
+    // At most one of these three. Narration and outline go to `narrated`.
     std::optional<TraceFilter> narrate = {};
     bool outlines = false;
     uint64_t tells_from = UINT64_MAX;  // the lines and inputs from this event on go to `told`

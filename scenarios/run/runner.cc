@@ -54,6 +54,16 @@ ToldLine told_in(const worker::RunNote::Line& line) {
             line.is_input()};
 }
 
+// False if the note is not for display.
+bool show_note(const RunDisplay& display, std::string_view bytes) {
+    worker::RunNote note;
+    if (!note.ParseFromString(std::string(bytes))) return false;
+    if (note.has_line() && display.told) display.told(told_in(note.line()));
+    if (!note.has_narration()) return note.has_line();
+    if (display.narrated) display.narrated(note.narration().event(), note.narration().text());
+    return true;
+}
+
 RunListener listener_of(const LiveReport& report) {
     const auto send = [&report](const worker::RunNote& note) {
         report.note(note.SerializeAsString());
@@ -242,8 +252,10 @@ std::optional<Error> Runner::run_in_pool(const RunBatch& batch) {
         return make_in_worker({engine(), job.setup, task.seed}, job.options, report);
     };
     const auto done = [&](TaskResult result) { batch.done(outcome_of(std::move(result))); };
-    const Result<int> signal =
-        run_in_workers(options, {.next = batch.next, .run = run, .done = done, .tick = batch.tick});
+    PoolHooks hooks{.next = batch.next, .run = run, .done = done, .tick = batch.tick};
+    const RunDisplay display{.told = batch.told};
+    if (batch.told) hooks.note = [&](std::string_view bytes) { return show_note(display, bytes); };
+    const Result<int> signal = run_in_workers(options, hooks);
     if (!signal.ok()) return signal.error();
     signal_ = signal.value();
     return std::nullopt;
@@ -307,14 +319,7 @@ RunOutcome Runner::run(const OneRun& run, const OneRunOptions& options, const Ru
         told = true;
         options_.on_long_run();
     };
-    const auto narrate = [&](std::string_view bytes) {
-        worker::RunNote note;
-        if (!note.ParseFromString(std::string(bytes))) return false;
-        if (note.has_line() && display.told) display.told(told_in(note.line()));
-        if (!note.has_narration()) return note.has_line();
-        if (display.narrated) display.narrated(note.narration().event(), note.narration().text());
-        return true;
-    };
+    const auto narrate = [&](std::string_view bytes) { return show_note(display, bytes); };
     const auto make = [&](const RunTask&, const LiveReport& report) {
         return make_in_worker(run, options, report);
     };

@@ -59,6 +59,7 @@ struct RunBatch {
     std::function<void()> tick = [] {};
     std::optional<Duration> timeout = {};       // a shorter one than the runner's
     std::optional<Duration> time_for_all = {};  // runs that have not ended then have no outcome
+    LineSink told = {};                         // see OneRunOptions::tells_from
 };
 
 // What a single run shows while it is made. Each may be empty.

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
+#include <ctime>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -117,7 +118,7 @@ class Pool {
             if (!busy) return 0;
             wait();
             collect();
-            maybe_tick();
+            without_waits([this] { maybe_tick(); });
         }
         return signals_.caught();
     }
@@ -134,6 +135,7 @@ class Pool {
     void reap(Worker& worker, EndKind kind);
     void finish(Worker& worker, Isolated<std::string> result);
     void maybe_tick();
+    void without_waits(const std::function<void()>& work);
     Duration until_next_deadline() const;
 
     const PoolOptions& options_;
@@ -231,21 +233,38 @@ void Pool::wait() {
 void Pool::collect() {
     for (std::size_t i = 0; i < workers_.size();) {
         Worker& worker = workers_[i];
-        if (worker.has_output) read_output(worker);
         std::optional<EndKind> reason;
-        if (worker.has_result &&
-            read_available(worker.process.result_pipe, worker.received) == PipeState::Ended) {
-            reason = EndKind::Crashed;
-        }
-        if (!take_result(worker)) reason = EndKind::InvalidResult;
+        const auto read = [&] {
+            if (worker.has_output) read_output(worker);
+            if (worker.has_result &&
+                read_available(worker.process.result_pipe, worker.received) == PipeState::Ended) {
+                reason = EndKind::Crashed;
+            }
+            if (!take_result(worker)) reason = EndKind::InvalidResult;
+        };
+        if (worker.has_output || worker.has_result) without_waits(read);
         if (worker.used_up) reason = EndKind::Abandoned;
         if (worker.task && !reason) reason = check_time(worker);
         if (!reason) {
             ++i;
             continue;
         }
-        reap(worker, *reason);
+        without_waits([&] { reap(worker, *reason); });
         workers_.erase(workers_.begin() + static_cast<std::ptrdiff_t>(i));
+    }
+}
+
+// A hook may wait for the reader of an output. Workers then wait, too, once their pipes are full.
+// So the time in which `work` does not compute is taken off their runs.
+void Pool::without_waits(const std::function<void()>& work) {
+    using Ticks = std::chrono::duration<std::clock_t, std::ratio<1, CLOCKS_PER_SEC>>;
+    const Clock::time_point began = Clock::now();
+    const std::clock_t computed = std::clock();
+    work();
+    const Ticks computing(std::clock() - computed);
+    const Clock::duration waited = Clock::now() - began - computing;
+    for (Worker& worker : workers_) {
+        worker.started = std::min(worker.started + waited, Clock::now());
     }
 }
 

@@ -20,6 +20,7 @@
 #include "reports/result.h"
 #include "reports/stored/failure_folder.h"
 #include "reports/stored/record_format.h"
+#include "reports/stored/trace_file.h"
 #include "reports/summary.h"
 #include "scenarios/run/explain.h"
 #include "scenarios/run/merge_results.h"
@@ -122,7 +123,7 @@ bool RunSession::writes_files_at_once(const RunName& run) const {
 RunJob RunSession::job_of(const RunTask& task, bool writes_files) const {
     const Selected& scenario = scenarios_[task.file];
     RunJob job{.setup = setup_of(runner_.engine(), scenario, task.seed),
-               .options = {.tells_story = repeats(), .trace_file = request_.trace_file}};
+               .options = {.tells_story = repeats()}};
     if (request_.out_directory.empty() || !writes_files || !repeats()) return job;
     const std::string folder =
         failure_folder(request_.out_directory, {.scenario = scenario.name, .seed = task.seed});
@@ -513,6 +514,12 @@ std::optional<Error> RunSession::make_runs() {
     std::set<std::string> begun;  // new folders, which a worker may be writing
     const bool writes = !request_.out_directory.empty() && repeats();
     std::error_code none;
+    // This process writes the trace, so that no fault of that file can end a run.
+    std::optional<TraceFile> trace;
+    const LineSink write_line = [&](const ToldLine& told) {
+        if (!told.is_input) trace->write(told.line);
+    };
+    if (!request_.trace_file.empty()) trace.emplace(request_.trace_file);
     std::optional<Error> error = runner_.run_all(
         {.next = [&]() -> std::optional<RunTask> {
              if (request_.stop_on_failure && counts_.failed > 0) return std::nullopt;
@@ -522,15 +529,20 @@ std::optional<Error> RunSession::make_runs() {
              return task;
          },
          .job =
-             [this](const RunTask& task) {
-                 return job_of(task, writes_files_at_once({scenarios_[task.file].name, task.seed}));
+             [&](const RunTask& task) {
+                 RunJob job =
+                     job_of(task, writes_files_at_once({scenarios_[task.file].name, task.seed}));
+                 if (trace) job.options.tells_from = 0;
+                 return job;
              },
          .done =
              [&](RunOutcome result) {
                  if (writes) begun.erase(folder_of(result.task));
                  take(std::move(result));
              },
-         .tick = [this] { show_progress(); }});
+         .tick = [this] { show_progress(); },
+         .told = trace ? write_line : nullptr});
+    if (trace && !file_problem_) file_problem_ = trace->problem();
     for (const std::string& folder : begun) {
         if (!has_record(folder)) std::filesystem::remove_all(folder, none);
     }

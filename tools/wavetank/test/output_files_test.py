@@ -157,9 +157,7 @@ class OutputFiles(unittest.TestCase):
         for option, beginning in (("--json", "{\n"), ("--trace", '{"number"')):
             with tempfile.TemporaryFile("w+") as log:
                 print("earlier", file=log, flush=True)
-                # A worker writes the trace, and has another standard output.
-                name = f"/proc/{os.getpid()}/fd/{log.fileno()}"
-                subprocess.run([PROGRAM, "run", "-", "--seed", "1", option, name],
+                subprocess.run([PROGRAM, "run", "-", "--seed", "1", option, "/dev/stdout"],
                                input=SCENARIO, text=True, stdout=log)
                 log.seek(0)
                 text = log.read()
