@@ -1,10 +1,15 @@
 // Connects the commands with the process: its words, streams and terminal.
 #include "tools/wavetank/base/program_main.h"
 
+#include <fcntl.h>
 #include <malloc.h>
 #include <unistd.h>
 
+#include <csignal>
+#include <cstdio>
+#include <exception>
 #include <iostream>
+#include <new>
 
 #include "tools/wavetank/base/dispatch.h"
 
@@ -20,9 +25,36 @@ void keep_freed_memory() {
 #endif
 }
 
+// Otherwise the next file or pipe gets the number of a closed stream, and then all that is printed.
+// A closed input stays unreadable, so that nobody takes it for an empty one.
+bool fill_closed_streams() {
+    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
+        if (::fcntl(stream, F_GETFD) < 0 && ::open("/dev/null", O_WRONLY) != stream) return false;
+    }
+    return true;
+}
+
+// Unlike a `catch`, this also covers other threads and fibers.
+void exit_when_memory_ends() {
+    static const std::terminate_handler usual = std::set_terminate([] {
+        try {
+            if (std::current_exception()) throw;
+        } catch (const std::bad_alloc&) {
+            std::fputs("UNKNOWN: there is not enough memory to finish this command\n", stderr);
+            ::_exit(kExitUnknown);
+        } catch (...) {
+            usual();
+        }
+        usual();
+    });
+}
+
 }  // namespace
 
 int program_main(int count, char** words, ProgramParts parts) {
+    if (!fill_closed_streams()) return kExitNotWritten;
+    std::signal(SIGXFSZ, SIG_IGN);  // a file at its size limit is an error of that write
+    exit_when_memory_ends();
     keep_freed_memory();
     const Program program{.name = count > 0 ? words[0] : "wavetank",
                           .engine = parts.engine,
