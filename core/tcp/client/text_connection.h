@@ -36,10 +36,12 @@ class TextConnection {
     // True if the other side sends no more. What it has sent before may still be unread.
     bool ended();
     // The time since which a lane waits for the other side: for bytes, or until it reads ours.
-    // Nothing if no lane does.
+    // Nothing if no lane does, or if the other side is working.
     std::optional<std::chrono::steady_clock::time_point> silent_since() const {
-        return silent_since_;
+        return is_working_ ? std::nullopt : silent_since_;
     }
+    // The other side does work that would be lost with the connection.
+    void set_working(bool is_working) { is_working_ = is_working; }
     // The name in the other side's certificate; null without TLS. Requires that something was read.
     const CertificateName* peer() const;
     // Ends the connection. The lane is woken.
@@ -55,6 +57,7 @@ class TextConnection {
     const std::shared_ptr<Link> link_;  // shared with the handlers of the event loop
     const std::function<void()> wait_;
     std::optional<std::chrono::steady_clock::time_point> silent_since_;
+    bool is_working_ = false;
 };
 
 }  // namespace wavetank

@@ -3,8 +3,8 @@
 //
 // The number of lanes is limited, and anybody who can reach the port can open connections and say
 // nothing. So a connection gets a lane only when it has sent something. If all lanes are taken, the
-// connection whose client has been silent for longest is closed. A client that waits for our answer
-// is never silent.
+// connection whose client has been silent for longest is closed. A client that waits for our
+// answer, or is working, is never silent.
 #pragma once
 
 #include <chrono>

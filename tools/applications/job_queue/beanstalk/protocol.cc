@@ -29,6 +29,7 @@ constexpr Duration kAttachMax = seconds(5);
 // A connection remembers no more reserved jobs; it may hold more.
 constexpr std::size_t kHeldMax = 1000;
 constexpr std::string_view kTimedOut = "TIMED_OUT";
+constexpr std::string_view kNoAnswer = "INTERNAL_ERROR";
 
 template <class Number>
 std::optional<Number> parse(std::string_view digits) {
@@ -68,6 +69,7 @@ class Conversation {
     std::string reply_to(const Request& request);
     // Gives back all reserved jobs. If the cluster cannot be reached, their time to run ends.
     void leave();
+    bool has_jobs() const { return !held_.empty(); }
 
  private:
     using Role = uint64_t LocalTube::*;
@@ -178,7 +180,8 @@ std::string Conversation::change_job(const Request& request) {
     worked_ = worked_ || request.verb == "reserve-job";
     std::string reply =
         command(fmt::format("{} {} {}", request.verb, worker_, fmt::join(request.numbers, " ")));
-    if (reply != "TOUCHED" && request.verb != "reserve-job") held_.erase(job);
+    const bool keeps = reply == "TOUCHED" || reply == kNoAnswer || request.verb == "reserve-job";
+    if (!keeps) held_.erase(job);
     if (reply == "DELETED") front_.disconnects.erase(job);
     note_reserved(reply);
     return reply;
@@ -351,7 +354,7 @@ bool Conversation::advance_time() {
 std::string Conversation::send(bool read_only, const std::string& text, std::string_view success) {
     const Instant sent = lane_.now();
     std::optional<std::string> reply = session_.call(read_only, text);
-    if (!reply) return "INTERNAL_ERROR";
+    if (!reply) return std::string(kNoAnswer);
     if (!read_only) front_.last_command = std::max(front_.last_command, sent);
     reply = reply_text(*reply);
     const std::size_t space = reply->find(' ');
@@ -389,6 +392,7 @@ void speak_beanstalk(TextConnection& connection, ClientLoop::Lane& lane, ClientS
             break;
         }
         const std::string reply = conversation.reply_to(request);
+        connection.set_working(conversation.has_jobs());
         if (trace) {
             trace(fmt::format("client {}: {} -> {}", worker, printable(*line), printable(reply)));
         }

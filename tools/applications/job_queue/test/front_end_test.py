@@ -97,6 +97,16 @@ class FrontEndTest(WithCluster):
         self.assertEqual(self.connect(process.address).say(b"use two"), b"USING two")
         self.assertEqual(first.file.read(), b"")
 
+    def test_a_worker_with_a_job_keeps_its_place_at_the_limit_of_clients(self):
+        process = self.front_end("--port", "0", "--max-clients", "2")
+        worker, producer = (self.client_of(process, b"work") for _ in range(2))
+        job = producer.say(put(b"x")).split()[1]
+        self.assertEqual(worker.ask(b"reserve")[1], b"x")
+        producer.say(b"use work")  # so the worker is silent for longest
+        self.assertEqual(self.connect(process.address).say(b"use new"), b"USING new")
+        self.assertEqual(worker.say(b"delete " + job), b"DELETED")
+        self.assertEqual(producer.file.read(), b"")
+
     def test_a_unix_socket_replaces_only_an_abandoned_one(self):
         path = pathlib.Path(self.folder, "socket")
         option = f"--listen=unix:{path}"
