@@ -22,6 +22,8 @@ struct Command {
     LogIndex index;         // its position in the log: a unique number that increases
     Instant time;           // the time of the log: equal on all servers, and never decreases
     SessionId session;      // of the client; a client has a new session after the old one expired
+    // False for a stored command of release 0.7.0 or earlier, where values had no limit.
+    bool has_limits = true;
 };
 
 inline constexpr const char* kKeyValueName = "wavetank";  // its application_name()

@@ -30,6 +30,17 @@ inline std::optional<std::string> refusal_in(std::string_view reply) {
     return std::string(reply.substr(kRefusalMark.size()));
 }
 
+// The refusal of something that no reply to a client could carry, such as "the answer".
+inline constexpr std::string_view kTooLarge = "too large: ";
+inline std::string refuse_size(std::string_view what, std::size_t bytes, std::size_t bytes_max) {
+    return refuse(std::string(kTooLarge).append(what) + " would have " + std::to_string(bytes) +
+                  " bytes, and the limit for one reply is " + std::to_string(bytes_max));
+}
+inline std::optional<std::string> refused_size_in(std::string_view reply) {
+    std::optional<std::string> why = refusal_in(reply);
+    return why && why->starts_with(kTooLarge) ? why : std::nullopt;
+}
+
 // A reply or a refusal as text for people.
 inline std::string reply_text(std::string_view reply) {
     return refusal_in(reply).value_or(std::string(reply));

@@ -8,6 +8,9 @@
 
 namespace wavetank {
 
+// The most that one request of a client, or one reply to it, can carry.
+inline constexpr uint64_t kClientPayloadBytesMax = 16 << 20;
+
 struct Sizes {
     // The entries in one write; a single larger entry is written alone. So a working disk finishes
     // writes regularly, and a disk that finishes none for a long time has stalled.

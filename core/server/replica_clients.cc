@@ -1,6 +1,7 @@
 // Requests of clients: when they are proposed or read, and when they are answered.
 #include "core/application/refuse.h"
 #include "core/base/check.h"
+#include "core/base/sizes.h"
 #include "core/base/sometimes.h"
 #include "core/env/backup_messages.h"
 #include "core/server/replica.h"
@@ -59,9 +60,14 @@ void Replica::request(const ClientRequest& request) {
 
 // If a query ended its server, the client would carry it to the next one.
 std::string Replica::query(const WaitingRead& read) const {
-    if (!environment_.refuses_throwing_queries()) return state_.query(read.question.bytes());
+    const auto answer = [&] {
+        std::string whole = state_.query(read.question.bytes());
+        if (whole.size() <= kClientPayloadBytesMax) return whole;
+        return refuse_size("the answer", whole.size(), kClientPayloadBytesMax);
+    };
+    if (!environment_.refuses_throwing_queries()) return answer();
     try {
-        return state_.query(read.question.bytes());
+        return answer();
     } catch (const std::exception& thrown) {
         return refuse(std::string("the query has thrown an exception: ") + thrown.what());
     }
@@ -118,6 +124,7 @@ void Replica::propose(const ClientRequest& request, SessionCommandKind kind) {
     if (kind == SessionCommandKind::Command) {
         command.sequence = request.sequence;
         command.body = request.body.bytes();
+        command.has_limits = true;
     }
     const Payload payload = encode_session_command(command);
     const uint64_t ticket = next_ticket_++;

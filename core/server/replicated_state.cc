@@ -22,7 +22,8 @@ bool ReplicatedState::apply(LogIndex index, const Entry& entry) {
     const auto command = decode_session_command(entry.payload.bytes());
     if (!command) return false;  // not written by this code; ignored on every server
     return sessions_.carry_out(*command, [&](std::string_view body) {
-        return machine_->apply({body, index, sessions_.time(), command->session});
+        return machine_->apply(
+            {body, index, sessions_.time(), command->session, command->has_limits});
     });
 }
 

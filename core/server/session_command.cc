@@ -5,9 +5,12 @@
 
 namespace wavetank {
 
+constexpr uint64_t kHasLimitsBit = uint64_t{1} << 63;
+
 Payload encode_session_command(const SessionCommand& command) {
-    const auto head = packed(static_cast<uint8_t>(command.kind), command.client.value(),
-                             command.session.value(), command.sequence, command.unacknowledged);
+    const uint64_t client = command.client.value() | (command.has_limits ? kHasLimitsBit : 0);
+    const auto head = packed(static_cast<uint8_t>(command.kind), client, command.session.value(),
+                             command.sequence, command.unacknowledged);
     return Payload::copy_of({head.data(), head.size()}, command.body);
 }
 
@@ -20,7 +23,9 @@ std::optional<SessionCommand> decode_session_command(std::string_view bytes) {
     }
     SessionCommand command;
     command.kind = static_cast<SessionCommandKind>(kind);
-    command.client = ClientId(decoder.u64());
+    const uint64_t client = decoder.u64();
+    command.client = ClientId(client & ~kHasLimitsBit);
+    command.has_limits = (client & kHasLimitsBit) != 0;
     command.session = SessionId(decoder.u64());
     command.sequence = decoder.u64();
     command.unacknowledged = decoder.u64();

@@ -4,6 +4,7 @@
 // Format (core/base/bytes.h):
 //   u8 kind (SessionCommandKind), u64 client, u64 session, u64 sequence, u64 unacknowledged,
 //   rest body
+// The highest bit of `client`, which no client's id has, is `has_limits`.
 // Only a Command has a sequence above zero, and only a Command and SetLimits have a body. Invalid
 // bytes change nothing, on any server.
 #pragma once
@@ -33,6 +34,7 @@ struct SessionCommand {
     uint64_t sequence = 0;        // Command: its number in the session, from 1
     uint64_t unacknowledged = 0;  // the replies to all smaller sequences can be dropped
     std::string_view body;        // refers to the payload from which it was decoded
+    bool has_limits = false;      // see Command
 };
 Payload encode_session_command(const SessionCommand& command);
 std::optional<SessionCommand> decode_session_command(std::string_view bytes);

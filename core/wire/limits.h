@@ -6,6 +6,8 @@
 
 #include <cstdint>
 
+#include "core/base/sizes.h"
+
 namespace wavetank {
 
 // Without its payloads, a message has at most 256 entries of up to 50 bytes each, or a
@@ -18,7 +20,7 @@ struct BodyLimits {
     constexpr uint64_t body_bytes_max() const { return 4 + kHeadBytesMax + payload_bytes_max; }
 };
 inline constexpr BodyLimits kServerLimits{.payload_bytes_max = 64 << 20};
-inline constexpr BodyLimits kClientLimits{.payload_bytes_max = 16 << 20};
+inline constexpr BodyLimits kClientLimits{.payload_bytes_max = kClientPayloadBytesMax};
 
 // The largest term and log index that the storage can hold.
 inline constexpr uint64_t kOrdinalMax = INT64_MAX;

@@ -6,9 +6,15 @@
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/inlining.h"
+#include "core/base/sizes.h"
 
 namespace wavetank {
 namespace {
+
+// A reply has one more byte.
+constexpr std::size_t kValueBytesMax = kClientPayloadBytesMax - 1;
+// A shorter value is hashed again after an append, because a BytesHash needs over 500 bytes.
+constexpr std::size_t kLongValueBytes = 4 << 10;
 
 // Views into the encoded command, so that applying copies only what is stored.
 struct CommandView {
@@ -32,8 +38,8 @@ std::optional<CommandView> view_of(std::string_view bytes) {
 }
 
 // Never zero: zero means that nothing is stored yet.
-uint64_t pair_digest(uint64_t key_hash, std::string_view value) {
-    return mix(key_hash, hash_bytes(value)) | 1;
+uint64_t pair_digest(uint64_t key_hash, uint64_t value_hash) {
+    return mix(key_hash, value_hash) | 1;
 }
 
 std::string reply(bool ok, std::string_view value = {}) {
@@ -129,7 +135,24 @@ void KvMachine::set(Pair* place, std::string_view key, std::string_view value) {
     Stored& stored = place->second;
     digest_ -= stored.digest;
     stored.value = value;
-    stored.digest = pair_digest(stored.key_hash, value);
+    stored.appended = nullptr;
+    stored.digest = pair_digest(stored.key_hash, hash_bytes(value));
+    digest_ += stored.digest;
+}
+
+WAVETANK_OUTLINE void KvMachine::append(Pair& place, std::string_view more) {
+    if (frozen_) keep_aside(&place, place.first);
+    Stored& stored = place.second;
+    stored.value.append(more);
+    if (stored.appended.use_count() == 1) {
+        stored.appended->add(more);
+    } else if (stored.value.size() >= kLongValueBytes) {
+        stored.appended = std::make_shared<BytesHash>();
+        stored.appended->add(stored.value);
+    }
+    const uint64_t hash = stored.appended ? stored.appended->value() : hash_bytes(stored.value);
+    digest_ -= stored.digest;
+    stored.digest = pair_digest(stored.key_hash, hash);
     digest_ += stored.digest;
 }
 
@@ -145,8 +168,12 @@ WAVETANK_FLATTEN std::string KvMachine::apply(const Command& command) {
             set(found, view->key, view->value);
             return reply(true);
         case KvFunction::Append: {
-            std::string longer = exists ? found->second.value : std::string();
-            set(found, view->key, longer.append(view->value));
+            const std::size_t bytes =
+                view->value.size() + (exists ? found->second.value.size() : 0);
+            if (bytes > kValueBytesMax && command.has_limits) {
+                return refuse_size("the value", bytes, kValueBytesMax);
+            }
+            exists ? append(*found, view->value) : set(nullptr, view->key, view->value);
             return reply(true);
         }
         case KvFunction::CompareAndSet:
@@ -246,7 +273,7 @@ bool KvMachine::load(std::string_view saved) {
         if (!decoder.ok()) return false;
         if (i > 0 && key <= loaded.values_.rbegin()->first) return false;
         Stored stored{std::string(value), hash_bytes(key), 0};
-        stored.digest = pair_digest(stored.key_hash, value);
+        stored.digest = pair_digest(stored.key_hash, hash_bytes(value));
         loaded.digest_ += stored.digest;
         loaded.values_.emplace_hint(loaded.values_.end(), key, std::move(stored));
     }

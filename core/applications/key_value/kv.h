@@ -5,7 +5,8 @@
 //   reply:             u8 flag (KvResult::ok), rest value (Get only)
 //   saved state:       u64 pairs, u64 digest of the machine, then the pairs in increasing order of
 //                      their keys: bytes key, bytes value
-// A command that cannot be decoded gets the empty reply.
+// A command that cannot be decoded is refused (core/application/refuse.h). So is an append that
+// would make a value too large to read.
 //
 // Saving (see machine.h): the frozen state is written in increasing order of keys. If a key changes
 // before it was written, its old value is kept in `aside`. So freezing copies nothing, and the
@@ -13,12 +14,14 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "core/application/machine.h"
 #include "core/applications/key_value/key_cache.h"
+#include "core/base/bytes_hash.h"
 #include "core/base/result.h"
 
 namespace wavetank {
@@ -72,6 +75,9 @@ class KvMachine final : public Machine {
         std::string value;
         uint64_t key_hash = 0;
         uint64_t digest = 0;  // of key and value
+        // Has hashed all of `value`, if that is long and was last changed by an append. A copy
+        // shares it until one of the two changes.
+        std::shared_ptr<BytesHash> appended = nullptr;
     };
     using Values = std::map<std::string, Stored, std::less<>>;
     // The part of the state at freeze() that is not written yet: the pairs with keys after
@@ -90,6 +96,7 @@ class KvMachine final : public Machine {
     Pair* find(std::string_view key);
     // Stores `value` at `place`, or under the new `key` if `place` is null.
     void set(Pair* place, std::string_view key, std::string_view value);
+    void append(Pair& place, std::string_view more);
     // Call before `key` changes. `place` is its pair, or null if the key does not exist.
     void keep_aside(const Pair* place, std::string_view key);
 

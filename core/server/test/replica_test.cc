@@ -169,6 +169,17 @@ TEST_F(ReplicaTest, AFollowerNamesTheLeader) {
     EXPECT_EQ(last(), 0U);
 }
 
+TEST_F(ReplicaTest, AnAnswerThatNoReplyCanCarryIsRefusedWithTheLimit) {
+    lead();
+    write(1, 1, put("k", std::string(kClientPayloadBytesMax, 'x')));
+    commit();
+    environment_.replies.clear();
+    read(1, get("k"));
+    acknowledge();
+    const std::string why = refusal_in(reply().body).value_or("it is not refused");
+    EXPECT_NE(why.find("16777216"), std::string::npos) << why;
+}
+
 TEST_F(ReplicaTest, ASessionIsTheIndexOfItsEntry) {
     lead();
     request(8, RequestKind::OpenSession, {});

@@ -33,6 +33,21 @@ class ReplicatedStateTest : public testing::Test {
     ReplicatedState state_{std::make_unique<KvMachine>()};
 };
 
+// A log must give the state that it gave when it was written.
+TEST_F(ReplicatedStateTest, OnlyAnAppendWithLimitsIsRefusedForItsSize) {
+    const std::string append =
+        encode(KvCommand{KvFunction::Append, "k", std::string(9 << 20, 'x')});
+    uint64_t sequence = 1;
+    const auto size_after_append = [&](bool has_limits) {
+        apply({SessionCommandKind::Command, ClientId(1), SessionId(1), ++sequence, 1, append,
+               has_limits});
+        return decode_kv_result(state_.query(encode(KvCommand{.key = "k"}))).value().value.size();
+    };
+    EXPECT_EQ(size_after_append(true), 9U << 20);
+    EXPECT_EQ(size_after_append(true), 9U << 20);
+    EXPECT_EQ(size_after_append(false), 18U << 20);
+}
+
 TEST_F(ReplicatedStateTest, TellsWhetherTheMachineDidIt) {
     EXPECT_TRUE(write(1, 2, put("k", "v")));
     EXPECT_FALSE(write(1, 2, put("k", "v"))) << "a repetition";

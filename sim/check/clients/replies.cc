@@ -211,8 +211,8 @@ class Replay {
         fresh.pass(entry.time);
         if (!entry.executed) return;
         const auto command = decode_session_command(entry.payload.bytes());
-        const std::string& reply = replies_[place] =
-            fresh.apply({command->body, entry.index, entry.time, command->session});
+        const std::string& reply = replies_[place] = fresh.apply(
+            {command->body, entry.index, entry.time, command->session, command->has_limits});
         // This may take as long as the state is large. So it is asked less often for a long log.
         const bool asks = place % (1 + log_.size() / kComplaintsMax) == 0;
         if (const std::string complaint = asks ? fresh.complaint() : ""; !complaint.empty()) {

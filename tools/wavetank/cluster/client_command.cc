@@ -1,6 +1,7 @@
 // `wavetank client`: one operation on a real cluster.
 #include <fmt/format.h>
 
+#include "core/application/refuse.h"
 #include "core/applications/key_value/kv.h"
 #include "core/base/text.h"
 #include "core/config/suggest.h"
@@ -30,6 +31,7 @@ int carry_out(const Program& program, const ClientCall& call, const KvCommand& c
         const bool reads = command.function == KvFunction::Get;
         reply = session.call(reads, encode(command), call.request_id);
         refusal = session.forbidden() + session.refused();
+        if (reply) refusal = refused_size_in(*reply).value_or("");
     });
     if (!refusal.empty()) {
         program.err << "wavetank client: not done: " << refusal << "\n";

@@ -55,6 +55,20 @@ TEST(KvMachine, DigestIsOfTheContentNotOfItsHistory) {
     EXPECT_EQ(a.digest(), b.digest());
 }
 
+// Snapshots store the digest, and loading computes it from the whole value.
+TEST(KvMachine, AppendsToALongValueGiveTheDigestOfOnePut) {
+    KvMachine appended;
+    std::string value;
+    for (std::size_t i = 0; i < 300; ++i) {
+        const std::string more(i * 7 % 501, static_cast<char>('a' + i % 26));
+        if (i == 150) run(appended, {KvFunction::Put, "k", value = "again", ""});
+        run(appended, {KvFunction::Append, "k", more, ""});
+        KvMachine put;
+        run(put, {KvFunction::Put, "k", value += more, ""});
+        ASSERT_EQ(appended.digest(), put.digest()) << i;
+    }
+}
+
 TEST(KvMachine, BadCommandsChangeNothing) {
     KvMachine kv;
     const std::string good = encode(KvCommand{KvFunction::CompareAndSet, "key", "new", "old"});
