@@ -66,6 +66,7 @@ Result<std::string> request_id_of(const HttpRequest& request) {
 
 // The answer for a command that was carried out.
 HttpAnswer answer_to(const KvCommand& command, const std::string& reply, bool raw) {
+    if (const auto why = refused_size_in(reply)) return refusal(409, *why);
     const std::optional<KvResult> decoded = decode_kv_result(reply);
     if (!decoded) {
         return refusal(502,
@@ -237,8 +238,6 @@ void Routes::kv(const Call& call) {
     if (expected != nullptr && method != "PUT") {
         return call.done(refusal(400, "?expected=VALUE is for PUT"));
     }
-    const std::vector<std::string> readings = call.target.readings("expected");
-    if (readings.size() > 1) return run_either(command, readings.back(), call);
     run(command, raw != nullptr, call.request_id, call.done);
 }
 
@@ -251,28 +250,6 @@ void Routes::run(const KvCommand& command, bool raw, const std::string& request_
         no_reply(session, reads, request_id, done);
     };
     begin(Purpose::Data, job, done);
-}
-
-// A read chooses the reading, and one command compares and stores. If the value changes in between,
-// the 412 is right for both readings: one failed at the read, and the other at the command.
-void Routes::run_either(const KvCommand& command, const std::string& other, const Call& call) {
-    const auto job = [this, command, other, request_id = call.request_id,
-                      done = call.done](ClientSession& session) {
-        const auto present = session.call(true, encode(KvCommand{.key = command.key}));
-        if (!present) return no_reply(session, true, request_id, done);
-        KvCommand first = command;
-        KvCommand second = command;
-        const bool has_other = decode_kv_result(*present) == KvResult{.ok = true, .value = other};
-        (has_other ? first : second).expected = other;
-        auto reply = session.call(false, encode(first), request_id);
-        // The id is taken. An earlier attempt of this request may have chosen the other reading.
-        if (!reply && !request_id.empty() && !session.refused().empty()) {
-            reply = session.call(false, encode(second), request_id);
-        }
-        if (reply) return done(answer_to(command, *reply, false));
-        no_reply(session, false, request_id, done);
-    };
-    begin(Purpose::Data, job, call.done);
 }
 
 void Routes::no_reply(ClientSession& session, bool reads, const std::string& request_id,
@@ -322,11 +299,12 @@ void Routes::query(const Call& call) {
     const Result<std::string> question =
         percent_decoded(std::string_view(call.target.path).substr(kQueryPrefix.size()));
     if (!question.ok()) return call.done(refusal(400, question.error().message));
+    const std::string* unless = call.target.find("unless");
     const Awaited awaited{.question = question.value(),
-                          .unless = call.target.readings("unless"),
+                          .unless = unless != nullptr ? std::optional(*unless) : std::nullopt,
                           .last_event_id = call.request.last_event_id};
     if (call.request.wants_events) return answer_with_events(watches_, awaited, call.done);
-    if (!awaited.unless.empty()) return answer_on_change(watches_, awaited, call.done);
+    if (awaited.unless) return answer_on_change(watches_, awaited, call.done);
     const auto job = [this, question = question.value(), done = call.done](ClientSession& session) {
         const auto answer = session.call(true, question);
         if (answer) return done(answer_of(*answer));

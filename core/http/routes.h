@@ -83,8 +83,6 @@ class Routes {
     void metrics(const Call& call);
 
     void run(const KvCommand& command, bool raw, const std::string& request_id, const Done& done);
-    // For a CompareAndSet whose expected value has a second reading, `other`.
-    void run_either(const KvCommand& command, const std::string& other, const Call& call);
     // Answers after the cluster has not replied. Suspends.
     void no_reply(ClientSession& session, bool reads, const std::string& request_id,
                   const Done& done);

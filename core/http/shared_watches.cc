@@ -44,7 +44,7 @@ struct SharedWatches::Topic {
 
 class SharedWatches::Follower {
  public:
-    Follower(SharedWatches& watches, TopicPtr topic, std::vector<std::string> known)
+    Follower(SharedWatches& watches, TopicPtr topic, std::optional<std::string> known)
         : watches_(watches), topic_(std::move(topic)), known_(std::move(known)) {
         ++topic_->followers;
     }
@@ -62,8 +62,7 @@ class SharedWatches::Follower {
     bool take_news() {
         if (seen_ == topic_->answer) return false;
         seen_ = topic_->answer;
-        const std::vector<std::string> known = std::exchange(known_, {});
-        return std::find(known.begin(), known.end(), seen_->reply()) == known.end();
+        return std::exchange(known_, {}) != seen_->reply();
     }
 
  private:
@@ -71,7 +70,7 @@ class SharedWatches::Follower {
     const TopicPtr topic_;
     const uint64_t first_read_ = topic_->reads + 1;
     const Clock::time_point since_ = Clock::now();
-    std::vector<std::string> known_;
+    std::optional<std::string> known_;
     std::shared_ptr<SharedAnswer> seen_;
 };
 
@@ -83,7 +82,7 @@ SharedWatches::SharedWatches(Lanes& lanes, asio::io_context& io, Setup setup)
 // --- Followers ---
 
 std::shared_ptr<SharedWatches::Follower> SharedWatches::follow(const std::string& question,
-                                                               std::vector<std::string> known) {
+                                                               std::optional<std::string> known) {
     const auto [place, is_new] = topics_.try_emplace(question);
     if (is_new) place->second = std::make_shared<Topic>(Topic{.question = question});
     const TopicPtr topic = place->second;

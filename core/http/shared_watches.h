@@ -58,8 +58,8 @@ class SharedWatches {
     // ends.
     SharedWatches(Lanes& lanes, asio::io_context& io, Setup setup);
 
-    // If the first answer is one of `known`, it is no news.
-    std::shared_ptr<Follower> follow(const std::string& question, std::vector<std::string> known);
+    // If the first answer is `known`, it is no news.
+    std::shared_ptr<Follower> follow(const std::string& question, std::optional<std::string> known);
     // Calls `then` once, perhaps at once. `then` must not call this object. A follower has one such
     // call in progress at most.
     void next(const std::shared_ptr<Follower>& follower, Then then);

@@ -30,16 +30,12 @@ Result<bool> add_parameter(std::string_view text, RequestTarget& target) {
     const std::size_t equals = std::min(text.find('='), text.size());
     Result<std::string> name = percent_decoded(text.substr(0, equals));
     if (!name.ok()) return name.error();
-    const std::string_view rest = text.substr(equals);
-    Result<std::string> value = percent_decoded(rest.empty() ? rest : rest.substr(1));
+    std::string rest(text.substr(std::min(equals + 1, text.size())));
+    if (rest.find("%20") == std::string::npos) std::replace(rest.begin(), rest.end(), '+', ' ');
+    Result<std::string> value = percent_decoded(rest);
     if (!value.ok()) return value.error();
     if (target.find(name.value()) != nullptr) {
         return Error{fmt::format("the query has \"{}\" twice", text.substr(0, equals))};
-    }
-    if (rest.find('+') != std::string_view::npos && rest.find("%20") == std::string_view::npos) {
-        std::string blanks(rest.substr(1));
-        std::replace(blanks.begin(), blanks.end(), '+', ' ');
-        target.as_form.emplace_back(name.value(), percent_decoded(blanks).value());
     }
     target.query.emplace_back(std::move(name.value()), std::move(value.value()));
     return true;
@@ -52,16 +48,6 @@ const std::string* RequestTarget::find(std::string_view name) const {
         if (each == name) return &value;
     }
     return nullptr;
-}
-
-std::vector<std::string> RequestTarget::readings(std::string_view name) const {
-    std::vector<std::string> values;
-    for (const auto* list : {&query, &as_form}) {
-        for (const auto& [each, value] : *list) {
-            if (each == name) values.push_back(value);
-        }
-    }
-    return values;
 }
 
 Result<RequestTarget> parse_target(std::string_view text) {

@@ -14,18 +14,11 @@ namespace wavetank {
 struct RequestTarget {
     std::string path;  // begins with a slash; still percent-encoded
     // Names and values, decoded, in their order. No name occurs twice. "?raw" has an empty value. A
-    // plus sign is not decoded to a blank.
+    // plus sign stands for a blank, as in an HTML form, unless the value writes its blanks as %20.
     std::vector<std::pair<std::string, std::string>> query;
-
-    // The names whose values may have been encoded as in an HTML form, where a plus sign stands for
-    // a blank, and those values. An encoder that writes %20 does not use plus signs in this way.
-    std::vector<std::pair<std::string, std::string>> as_form;
 
     // Null if there is no such name.
     const std::string* find(std::string_view name) const;
-    // What the client may mean by the value: none, the one in `query`, or also the one in
-    // `as_form`.
-    std::vector<std::string> readings(std::string_view name) const;
 };
 
 // Accepts "/path?query" and "http://host/path?query".

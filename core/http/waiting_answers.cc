@@ -1,7 +1,6 @@
 // Turns the news of a follower into an answer, or into the parts of a stream.
 #include "core/http/waiting_answers.h"
 
-#include <algorithm>
 #include <memory>
 #include <utility>
 
@@ -16,14 +15,10 @@ using NewsKind = SharedWatches::News::Kind;
 class StreamParts : public std::enable_shared_from_this<StreamParts> {
  public:
     StreamParts(SharedWatches& watches, const Awaited& awaited)
-        : watches_(watches), follower_(watches.follow(awaited.question, {})) {
-        if (!awaited.last_event_id.empty()) {
-            known_ids_ = {awaited.last_event_id};
-            return;
-        }
-        for (const std::string& answer : awaited.unless) {
-            known_ids_.push_back(EventStream::id_of(answer));
-        }
+        : watches_(watches),
+          follower_(watches.follow(awaited.question, {})),
+          known_id_(awaited.last_event_id) {
+        if (known_id_.empty() && awaited.unless) known_id_ = EventStream::id_of(*awaited.unless);
     }
 
     // The status depends on the first news, because the cluster may refuse the question.
@@ -66,8 +61,7 @@ class StreamParts : public std::enable_shared_from_this<StreamParts> {
     }
 
     SharedText event_of(SharedAnswer& answer) {
-        const std::vector<std::string> known = std::exchange(known_ids_, {answer.id()});
-        const bool is_known = std::find(known.begin(), known.end(), answer.id()) != known.end();
+        const bool is_known = std::exchange(known_id_, answer.id()) == answer.id();
         return is_known ? comment("") : answer.event();
     }
 
@@ -82,7 +76,7 @@ class StreamParts : public std::enable_shared_from_this<StreamParts> {
 
     SharedWatches& watches_;
     const std::shared_ptr<SharedWatches::Follower> follower_;
-    std::vector<std::string> known_ids_;  // the client has the answer with one of these
+    std::string known_id_;  // of the answer that the client has; empty: none
     bool ended_ = false;
 };
 

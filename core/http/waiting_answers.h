@@ -2,8 +2,8 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
-#include <vector>
 
 #include "core/http/exchange.h"
 #include "core/http/shared_watches.h"
@@ -12,8 +12,8 @@ namespace wavetank {
 
 struct Awaited {
     std::string question;
-    std::vector<std::string> unless;  // the readings of the answer that the client has
-    std::string last_event_id;        // replaces `unless` for a stream; empty: none
+    std::optional<std::string> unless;  // the answer that the client has
+    std::string last_event_id;          // replaces `unless` for a stream; empty: none
 };
 
 // Answers when the answer is another one, or else after a while with 304.

@@ -69,14 +69,16 @@ HttpCaller::Fields key(const std::string& text) {
     return {{"Idempotency-Key", text}};
 }
 
-TEST_F(GatewayTest, APlusSignInTheExpectedValueIsItselfOrABlank) {
+TEST_F(GatewayTest, AnExpectedValueWithAPlusSignMatchesOneValue) {
     const auto swap = [&](const std::string& value, const std::string& expected) {
         EXPECT_EQ(caller_.call("PUT", "/v1/kv/k", value).status, 200U);
         const unsigned status = caller_.call("PUT", "/v1/kv/k?expected=" + expected, "new").status;
         EXPECT_EQ(caller_.call("GET", "/v1/kv/k?raw").body, status == 200 ? "new" : value);
         return status;
     };
-    EXPECT_EQ(swap("a+b", "a+b"), 200U);
+    EXPECT_EQ(swap("a+b", "a+b"), 412U);
+    EXPECT_EQ(swap("a+b", "a%2Bb"), 200U);
+    EXPECT_EQ(swap("a b+c", "a%20b+c"), 200U);
     EXPECT_EQ(swap("a b", "a+b"), 200U);
     EXPECT_EQ(swap("1 + 1", "1+%2B+1"), 200U);
     EXPECT_EQ(swap("a b", "a%2Bb"), 412U);
@@ -85,22 +87,15 @@ TEST_F(GatewayTest, APlusSignInTheExpectedValueIsItselfOrABlank) {
     EXPECT_EQ(swap("a-b", "a+b"), 412U);
 }
 
-TEST_F(GatewayTest, ARepeatedWriteKeepsItsReadingOfAPlusSign) {
-    const std::vector<std::string> values = {"a+b", "a b", "other"};
-    for (const std::string& first : values) {
-        const auto swap = [&] {
-            return caller_.call("PUT", "/v1/kv/k?expected=a+b", "new", key(first)).status;
-        };
-        const unsigned status = first == "other" ? 412 : 200;
-        ASSERT_EQ(caller_.call("PUT", "/v1/kv/k", first).status, 200U);
-        EXPECT_EQ(swap(), status);
-        for (const std::string& later : values) {
-            ASSERT_EQ(caller_.call("PUT", "/v1/kv/k", later).status, 200U);
-            EXPECT_EQ(swap(), status) << first << ", " << later;
-            EXPECT_EQ(caller_.call("GET", "/v1/kv/k?raw").body, later);
-        }
-        EXPECT_EQ(caller_.call("PUT", "/v1/kv/k?expected=a+b", "else", key(first)).status, 422U);
-    }
+TEST_F(GatewayTest, AnAppendIsRefusedIfTheValueCouldNotBeReadAfterIt) {
+    const std::string piece(1'000'000, 'x');
+    for (int i = 0; i < 16; ++i) ASSERT_EQ(caller_.call("POST", "/v1/kv/k", piece).status, 200U);
+    const auto refused = caller_.call("POST", "/v1/kv/k", piece);
+    EXPECT_EQ(refused.status, 409U);
+    EXPECT_THAT(refused.error(), HasSubstr("16777215"));
+    ASSERT_EQ(caller_.call("POST", "/v1/kv/k", piece.substr(0, 777'215)).status, 200U);
+    EXPECT_EQ(caller_.call("POST", "/v1/kv/k", "x").status, 409U);
+    EXPECT_EQ(caller_.call("GET", "/v1/kv/k?raw").body.size(), 16'777'215U);
 }
 
 // The first answer may have been lost.

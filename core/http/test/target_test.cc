@@ -20,7 +20,7 @@ TEST(TargetTest, PathAndQueryAreTakenApart) {
     ASSERT_NE(target.value().find("raw"), nullptr);
     EXPECT_EQ(*target.value().find("raw"), "");
     ASSERT_NE(target.value().find("expected"), nullptr);
-    EXPECT_EQ(*target.value().find("expected"), "x=y+z");
+    EXPECT_EQ(*target.value().find("expected"), "x=y z");
     EXPECT_EQ(*target.value().find("empty"), "");
     EXPECT_EQ(target.value().find("other"), nullptr);
 }

@@ -236,20 +236,20 @@ TEST_F(EventStreamTestWithTime, PollingAppendsNoEntryThatWouldStartItAgain) {
     EXPECT_EQ(size.hear_until("\n\n"), time);
 }
 
-TEST_F(EventStreamTest, APlusSignInUnlessIsItselfOrABlank) {
+TEST_F(EventStreamTest, APlusSignInUnlessIsABlank) {
     open();
-    for (const std::string answer : {"x y", "x+y"}) {
-        command("push a " + answer);
-        EXPECT_EQ(cluster_.caller().call("GET", "/v1/query/top%20a?unless=x+y").status, 304U);
-    }
+    command("push a x+y");
+    EXPECT_EQ(cluster_.caller().call("GET", "/v1/query/top%20a?unless=x+y").body, "x+y\n");
+    command("push a x y");
+    EXPECT_EQ(cluster_.caller().call("GET", "/v1/query/top%20a?unless=x+y").status, 304U);
     HttpCaller caller = cluster_.caller();
     caller.send(
         "GET /v1/query/top%20a?unless=x+y HTTP/1.1\r\nHost: localhost\r\n"
         "Accept: text/event-stream\r\n\r\n");
     caller.hear_until("\r\n\r\n");
     EXPECT_EQ(caller.hear_until("\n\n"), ":\n\n");
-    command("push a x y");
-    EXPECT_EQ(next(caller), event("x y")) << "a change from one reading to the other is news";
+    command("push a x+y");
+    EXPECT_EQ(next(caller), event("x+y"));
 }
 
 TEST_F(EventStreamTest, AGatewayForKeysSaysThatTheClusterHasAnotherApplication) {
