@@ -18,6 +18,7 @@
 #include "core/base/format_version.h"
 #include "core/base/hash.h"
 #include "core/process/durable_file.h"
+#include "core/process/private_files.h"
 #include "core/raft/log_base_bytes.h"
 
 namespace wavetank {
@@ -188,8 +189,7 @@ Result<std::unique_ptr<BackupWriter>> BackupWriter::open(const std::string& give
         return Error{fmt::format("{} exists and is not a backup; name a new file", given)};
     }
     const std::string part = unfinished(path);
-    const int file =
-        ::open(part.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
+    const int file = open_private_file(part, O_WRONLY | O_NOFOLLOW | O_NONBLOCK);
     if (file < 0) return system_error("create", part);
     if (!lock_draft(file, part)) {
         ::close(file);

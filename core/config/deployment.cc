@@ -43,6 +43,8 @@ void list_fields(const Fields& f, const Deployment&) {
     WAVETANK_EACH_FIELD(Deployment, page_bytes, tls)
     f("http_name", &Deployment::http_names);
     WAVETANK_EACH_FIELD(Deployment, announce, log_files, http)
+    f("allow_user", &Deployment::allowed_users);
+    f("allow_group", &Deployment::allowed_groups);
 }
 
 namespace {
@@ -89,6 +91,15 @@ void check_http(const Block& file, const Deployment& deployment) {
                                    http.streams_max, http.connections_max));
 }
 
+void check_accounts(const Block& file, const char* field, const std::set<std::string>& names) {
+    for (const std::string& name : names) {
+        if (!name.empty() && name.find_first_of(",:*") == std::string::npos) continue;
+        file.error(field, fmt::format("{0} is one name or number; repeat the field for more: {0}: "
+                                      "\"alice\" {0}: \"1001\"",
+                                      field));
+    }
+}
+
 // A witness is a voter with priority 0, whatever priority the file gives it.
 void read_witnesses(const Block& file, Deployment* deployment) {
     const std::vector<Block> blocks = file.children("servers");
@@ -122,6 +133,8 @@ Deployment read_deployment(const Block& file) {
         file.error("tls", "tls is empty; write the folder of the certificates, or leave it out");
     }
     check_http(file, deployment);
+    check_accounts(file, "allow_user", deployment.allowed_users);
+    check_accounts(file, "allow_group", deployment.allowed_groups);
     if (!file.notes().mistakes.empty()) return deployment;
     const char* why = "";
     if (deployment.servers.empty()) {

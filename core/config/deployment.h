@@ -38,6 +38,9 @@ struct Deployment {
     std::string tls;        // folder with certificates; empty: connections are not encrypted
     bool log_files = true;  // the log is in files of its own; false: in the database
     std::string announce;   // the name on the local network; empty: not announced
+    // Who may use the loopback ports without a certificate, besides a server's own user and root.
+    std::set<std::string> allowed_users;
+    std::set<std::string> allowed_groups;
     // For the operator, a line each: what the file says, but is not done literally.
     std::vector<std::string> notices;
 

@@ -10,8 +10,10 @@
 #include <thread>
 
 #include "core/http/event_stream.h"
+#include "core/http/json.h"
 #include "core/http/places.h"
 #include "core/http/routes.h"
+#include "core/tcp/sockets/accept_loop.h"
 #include "core/tcp/sockets/descriptor_budget.h"
 
 namespace wavetank {
@@ -23,8 +25,6 @@ constexpr std::size_t kSurplusMax = 64;
 // Time to close the session when no request is in progress. If it is too short, the session expires
 // by itself.
 constexpr std::chrono::milliseconds kGoodbye(200);
-// The pause after a failed accept, which usually means that the process has too many open files.
-constexpr std::chrono::milliseconds kAcceptPause(100);
 
 std::chrono::nanoseconds time_span(Duration duration) {
     return std::chrono::nanoseconds(duration.nanos);
@@ -50,9 +50,17 @@ void fit_into_file_limit(HttpLimits& limits, const OperatorLog& log) {
     limits.connections_max = room;
 }
 
+std::string forbidden(const std::string& why) {
+    const std::string body = refusal(403, why).body;
+    return fmt::format(
+        "HTTP/1.1 403 Forbidden\r\nContent-Type: application/json\r\nContent-Length: {}\r\n"
+        "Connection: close\r\n\r\n{}",
+        body.size(), body);
+}
+
 class RealGateway final : public Gateway, public HttpConnection::User {
  public:
-    RealGateway(Setup setup, std::unique_ptr<ClientLoop> loop, tcp::acceptor acceptor);
+    RealGateway(Setup setup, std::unique_ptr<ClientLoop> loop, const Listener& listener);
     ~RealGateway() override {
         stop([] {});
         thread_.join();
@@ -88,7 +96,6 @@ class RealGateway final : public Gateway, public HttpConnection::User {
     Routes::Setup routes();
     HttpAnswer too_many(const std::string& what, bool wants_events = false);
     void run();
-    void accept();
     void enter(tcp::socket socket);
     Places::Limit limit(std::size_t places) const {
         return {places, setup_.limits.address_percent_max};
@@ -110,7 +117,7 @@ class RealGateway final : public Gateway, public HttpConnection::User {
     bool stopping_ = false;
     std::unique_ptr<ClientLoop> loop_;  // null after the end
     // The fields below are used only by the gateway's thread.
-    std::optional<tcp::acceptor> acceptor_;
+    std::optional<AcceptLoop> acceptor_;
     std::optional<asio::steady_timer> timer_;
     Lanes lanes_;
     SharedWatches watches_;
@@ -129,11 +136,15 @@ class RealGateway final : public Gateway, public HttpConnection::User {
     std::thread thread_;
 };
 
-RealGateway::RealGateway(Setup setup, std::unique_ptr<ClientLoop> loop, tcp::acceptor acceptor)
+RealGateway::RealGateway(Setup setup, std::unique_ptr<ClientLoop> loop, const Listener& listener)
     : setup_(std::move(setup)),
-      port_(acceptor.local_endpoint().port()),
+      port_(listener.port()),
       loop_(std::move(loop)),
-      acceptor_(std::move(acceptor)),
+      acceptor_(std::in_place, listener.accept_in(loop_->io()),
+                AcceptLoop::Setup{.users = listener.users(),
+                                  .refusal = forbidden,
+                                  .take = [this](tcp::socket socket) { enter(std::move(socket)); },
+                                  .log = setup_.log}),
       timer_(loop_->io()),
       lanes_(*loop_, setup_.lanes),
       watches_(lanes_, loop_->io(),
@@ -173,7 +184,7 @@ HttpAnswer RealGateway::too_many(const std::string& what, bool wants_events) {
 }
 
 void RealGateway::run() {
-    accept();
+    acceptor_->start();
     loop_->run();
     drain();
     std::function<void()> then;
@@ -220,22 +231,6 @@ void RealGateway::drain() {
     }
     connections_.clear();
     acceptor_.reset();
-}
-
-void RealGateway::accept() {
-    acceptor_->async_accept([this](const auto& error, tcp::socket socket) {
-        if (error == asio::error::operation_aborted || !acceptor_->is_open()) return;
-        if (!error) {
-            enter(std::move(socket));
-            return accept();
-        }
-        setup_.log(
-            fmt::format("the HTTP gateway cannot take a connection now: {}", error.message()));
-        timer_->expires_after(kAcceptPause);
-        timer_->async_wait([this](const auto& stopped) {
-            if (!stopped) accept();
-        });
-    });
 }
 
 void RealGateway::enter(tcp::socket socket) {
@@ -380,9 +375,9 @@ void Gateway::Setup::set_limits(const HttpSettings& settings) {
 std::unique_ptr<Gateway> Gateway::open(Setup setup) {
     fit_into_file_limit(setup.limits, setup.log);
     auto loop = ClientLoop::make(setup.client);
-    tcp::acceptor acceptor = setup.listener.accept_in(loop->io());
-    setup.listener = Listener();  // otherwise the port would stay open when the acceptor is closed
-    return std::make_unique<RealGateway>(std::move(setup), std::move(loop), std::move(acceptor));
+    // Otherwise the port would stay open when the acceptor is closed.
+    const Listener listener = std::exchange(setup.listener, Listener());
+    return std::make_unique<RealGateway>(std::move(setup), std::move(loop), listener);
 }
 
 }  // namespace wavetank

@@ -399,18 +399,19 @@ void Routes::transfer(const Call& call) {
     if (!wanted.ok()) return call.done(refusal(400, wanted.error().message));
     const ServerId target = wanted.value().target;
     if (target && !known(target, call.done)) return;
-    const auto ask = [this, wanted = encode(wanted.value()), done = call.done] {
-        change(setup_.self, RequestKind::Transfer, wanted, done);
-    };
-    if (call.request_id.empty()) return ask();
-    if (!target) {
+    const bool repeatable = !call.request_id.empty();
+    if (repeatable && !target) {
         return call.done(refusal(400,
                                  "with an Idempotency-Key, name the target server: a repeated "
                                  "request could choose another one"));
     }
-    const auto job = [this, target, ask, done = call.done](ClientSession& session) {
+    const auto job = [this, order = wanted.value(), repeatable,
+                      done = call.done](ClientSession& session) {
         const auto leader = leader_status(session);
-        leader && leader->server == target ? done({.body = flag_json("done", true)}) : ask();
+        if (!leader) return done(unavailable("there is no leader; nothing was done"));
+        if (repeatable && leader->server == order.target)
+            return done({.body = flag_json("done", true)});
+        change(leader->server, RequestKind::Transfer, encode(order), done);
     };
     begin(Purpose::Look, job, call.done);
 }

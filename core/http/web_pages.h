@@ -1,4 +1,4 @@
-// Everybody who can open a connection may use the gateway. So could any web page that is open in a
+// Every program of an admitted user may use the gateway. So could any web page that is open in a
 // browser on the same machine. This file refuses requests that a browser sends for a web page of
 // another site:
 //

@@ -12,21 +12,13 @@
 #include <tuple>
 
 #include "core/process/descriptor.h"
+#include "core/process/private_files.h"
 
 namespace wavetank {
 namespace {
 
 Error cannot_write(const std::string& path) {
     return Error{fmt::format("cannot write {}: {}", path, std::strerror(errno))};
-}
-
-bool write_all(int file, std::string_view bytes) {
-    while (!bytes.empty()) {
-        const ssize_t count = ::write(file, bytes.data(), bytes.size());
-        if (count < 0 && errno != EINTR) return false;
-        if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
-    }
-    return true;
 }
 
 // `written` is the open draft.
@@ -54,8 +46,10 @@ std::optional<Error> create_durable_folders(const std::string& path) {
     for (const std::filesystem::path& name : std::filesystem::absolute(path, failure)) {
         const std::filesystem::path above = folder;
         folder /= name;
-        if (std::filesystem::create_directory(folder, failure)) {
+        if (create_private_folder(folder)) {
             if (auto error = sync_path(above)) return error;
+        } else if (const int why = errno; !std::filesystem::is_directory(folder, failure)) {
+            failure.assign(why, std::generic_category());
         }
         if (failure) break;
     }
@@ -68,8 +62,7 @@ std::optional<Error> publish_draft(const Draft& file) {
 }
 
 std::optional<Error> replace_durably(const Draft& file, std::string_view content) {
-    const OwnedDescriptor draft(
-        ::open(file.draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+    const OwnedDescriptor draft(open_private_file(file.draft, O_WRONLY | O_TRUNC));
     struct stat old {};
     if (::lstat(file.draft.c_str(), &old) == 0 && S_ISREG(old.st_mode) &&
         ::stat(file.path.c_str(), &old) == 0) {

@@ -1,5 +1,6 @@
 // Files that survive a power cut. A file is replaced by writing a draft beside it, syncing that,
 // renaming it, and syncing the folder. So a crash leaves the old content or the new one.
+// New files and folders are private (private_files.h).
 #pragma once
 
 #include <optional>

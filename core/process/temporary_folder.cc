@@ -17,7 +17,10 @@ Result<TemporaryFolder> TemporaryFolder::make(const std::string& purpose,
     const fs::path place = parent.empty() ? fs::temp_directory_path(failure) : fs::path(parent);
     if (failure) return Error{"cannot make a temporary folder; is TMPDIR right?"};
     std::string path = fs::absolute(place, failure) / fmt::format("wavetank-{}-XXXXXX", purpose);
-    if (!failure && ::mkdtemp(path.data()) != nullptr) return TemporaryFolder(std::move(path));
+    if (!failure && ::mkdtemp(path.data()) != nullptr) {
+        fs::permissions(path, fs::perms::owner_all, failure);  // whatever the umask
+        return TemporaryFolder(std::move(path));
+    }
     return Error{fmt::format("cannot make a folder in '{}': {}", place.string(),
                              failure ? failure.message() : std::strerror(errno))};
 }

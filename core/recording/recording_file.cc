@@ -15,12 +15,12 @@
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
+#include "core/process/private_files.h"
 #include "core/wire/crc32c.h"
 
 namespace wavetank {
 namespace {
 
-constexpr mode_t kOnlyOwner = 0600;
 constexpr uint64_t kBytesBetweenLooks = 4 << 20;
 constexpr uint64_t kReservedAtOnce = 2 << 20;
 static_assert(kRecordingBlockBytesMax * 2 < RecordingTail::kBytes);
@@ -65,9 +65,13 @@ uint64_t space_of(const std::filesystem::path& path) {
 
 std::optional<Error> RecordingFile::prepare(const std::string& folder) {
     std::error_code error;
-    if (std::filesystem::create_directories(folder, error)) {
-        std::filesystem::permissions(folder, std::filesystem::perms::owner_all, error);
+    std::filesystem::path part;
+    for (const std::filesystem::path& name : std::filesystem::path(folder)) {
+        if (!error && !create_private_folder(part /= name) && errno != EEXIST)
+            error.assign(errno, std::generic_category());
     }
+    if (!error && !std::filesystem::is_directory(folder, error))
+        error = std::make_error_code(std::errc::not_a_directory);
     if (!error && ::access(folder.c_str(), R_OK | W_OK | X_OK) != 0) {
         error.assign(errno, std::generic_category());
     }
@@ -116,7 +120,7 @@ void RecordingFile::create() {
     // Another server may use the same folder.
     do {
         path_ = setup_.folder + "/" + name_of_recording(++number);
-        file_ = ::open(path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, kOnlyOwner);
+        file_ = open_private_file(path_, O_WRONLY | O_EXCL);
     } while (file_ < 0 && errno == EEXIST);
     if (file_ < 0) return give_up(RecordingEnd::Failed, last_error());
     // The last bytes of the limit are better used for blocks.
@@ -137,7 +141,8 @@ void RecordingFile::leave_note() {
         Encoder().u64(head_.id).rest(std::filesystem::absolute(path_, error).string()).take();
     // A server that is killed now must leave the old note or the new one, or the replay has a gap.
     const std::string draft = note_in(setup_.data) + ".new";
-    if (!write_file(draft, note) && ::rename(draft.c_str(), note_in(setup_.data).c_str()) == 0)
+    if (!write_private_file(draft, note) &&
+        ::rename(draft.c_str(), note_in(setup_.data).c_str()) == 0)
         return;
     ::unlink(draft.c_str());
     forget_last_start(setup_.data);

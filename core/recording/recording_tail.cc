@@ -9,6 +9,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/text.h"
+#include "core/process/private_files.h"
 
 namespace wavetank {
 namespace {
@@ -20,7 +21,7 @@ constexpr uint64_t kTailSizes = 1 << 20;
 std::unique_ptr<RecordingTail> RecordingTail::create(const std::string& recording, uint64_t place) {
     const std::string path = path_beside(recording);
     ::unlink(path.c_str());
-    const int file = ::open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR);
+    const int file = open_private_file(path, O_RDWR | O_EXCL);
     if (file < 0) return nullptr;
     void* const memory = ::posix_fallocate(file, 0, kBytes) == 0
                              ? ::mmap(nullptr, kBytes, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0)

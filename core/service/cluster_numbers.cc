@@ -1,4 +1,4 @@
-// A server sends its handshake to everybody who connects.
+// A server sends its handshake to everybody whom it admits.
 #include "core/service/cluster_numbers.h"
 
 #include <list>
@@ -7,6 +7,7 @@
 #include "core/tcp/sockets/asio.h"
 #include "core/tcp/sockets/name_lookup.h"
 #include "core/wire/frame_reader.h"
+#include "core/wire/refusal.h"
 
 namespace wavetank {
 namespace {
@@ -35,7 +36,8 @@ class NumberQuestion {
         if (!frame.ok()) return;
         if (!frame.value()) return read();
         const std::string_view handshake = frame.value()->bytes();
-        if (handshake.size() > kNumberAt) number_ = Decoder(handshake.substr(kNumberAt)).u64();
+        if (handshake.size() > kNumberAt && !refusal_in(handshake))
+            number_ = Decoder(handshake.substr(kNumberAt)).u64();
     }
 
     tcp::socket socket_;

@@ -7,6 +7,7 @@
 
 #include "core/process/durable_file.h"
 #include "core/process/ownership.h"
+#include "core/process/private_files.h"
 #include "core/server/version_1_state.h"
 #include "core/storage/log_file_storage.h"
 #include "core/tcp/filling_directory.h"
@@ -63,6 +64,7 @@ Result<OpenedStore> open_storage(const StoreRequest& request, const Deployment& 
                                      ? recover(LogFileStorage::open(storage), request)
                                      : recover(LogFileStorage::open_database(storage), request);
     if (!opened.ok()) return opened;
+    make_data_private(request.data);
     // Cleaning jobs remove empty files. SQLite takes a file of one byte for an empty one.
     std::error_code ignored;
     std::filesystem::resize_file(request.data + "/raft.lock", 1, ignored);

@@ -34,6 +34,10 @@ Result<Address> choose(const std::string& given, const Address& usual) {
     return Error{fmt::format("\"{}\": at which port?", given)};
 }
 
+LocalUsers::Allowed allowed_by(const Deployment& deployment) {
+    return {.users = deployment.allowed_users, .groups = deployment.allowed_groups};
+}
+
 // Describes new servers and new addresses in the file.
 std::string news_of(const Deployment& before, const Deployment& now) {
     std::string news;
@@ -54,6 +58,9 @@ std::string news_of(const Deployment& before, const Deployment& now) {
     }
     if (before.http != now.http) {
         news += fmt::format("{}the HTTP gateway has other limits", news.empty() ? "" : ", ");
+    }
+    if (before.allowed_users != now.allowed_users || before.allowed_groups != now.allowed_groups) {
+        news += fmt::format("{}other local users are admitted", news.empty() ? "" : ", ");
     }
     if (before.announce != now.announce) {
         news += fmt::format("{}the cluster is announced under another name, or no longer",
@@ -104,9 +111,8 @@ Result<std::shared_ptr<Service::Outside>> Service::ask_for(const ServeRequest& r
             gateway.error().message)};
     }
     outside.gateway_credentials = std::move(gateway.value());
-    const bool sealed = tls && !request.insecure;
     const Result<Address> http_listen =
-        choose(request.http_listen, {sealed ? "127.0.0.1" : outside.listen.host, self.http_port});
+        choose(request.http_listen, {tls ? "127.0.0.1" : outside.listen.host, self.http_port});
     if (!http_listen.ok()) return http_listen.error();
     outside.http_listen = http_listen.value();
     if (!request.insecure && !is_loopback(outside.http_listen.host)) {
@@ -133,6 +139,9 @@ Result<std::unique_ptr<Service>> Service::open(const ServeRequest& request, Oper
     }
     std::unique_ptr<Service> service(new Service(request, std::move(deployment.value()), log));
     service->outside_ = std::move(asked.value());
+    for (const Listener* each : {&service->outside_->listener, &service->outside_->http}) {
+        if (*each) service->admit_users_at(each->users());
+    }
     service->keeper_ = std::make_unique<RosterKeeper>(
         RosterKeeper::Setup{.self = request.id,
                             .data = request.data,
@@ -141,6 +150,11 @@ Result<std::unique_ptr<Service>> Service::open(const ServeRequest& request, Oper
                             .log = std::move(log)},
         service->deployment_);
     return service;
+}
+
+void Service::admit_users_at(std::shared_ptr<LocalUsers> port) {
+    port->allow(allowed_by(deployment_));
+    ports_.push_back(std::move(port));
 }
 
 // With --adopt, the server may destroy the data of another application. So this keeps a copy.
@@ -188,7 +202,7 @@ std::optional<Error> Service::load(MembersGuard guard) {
         log_("connections are mutual TLS 1.3; our certificate: " +
              outside->credentials->description());
         outside->credentials->on_renewal(log_);
-    } else {
+    } else if (!is_loopback(outside->listen.host)) {
         log_("connections are plain, and whoever connects may do everything");
     }
     const Options options = deployment_.options_of(request_.id);
@@ -313,6 +327,7 @@ void Service::use(Deployment deployment, const std::string& cause) {
     log_(fmt::format("{}: {}", cause, news.empty() ? "nothing is new" : news));
     if (news.empty()) return;
     deployment_ = std::move(deployment);
+    for (const auto& port : ports_) port->allow(allowed_by(deployment_));
     server_->set_addresses(addresses_of(deployment_));
     announce();
     if (!http_) return;

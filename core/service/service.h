@@ -8,6 +8,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/application/machine.h"
 #include "core/applications/election/leadership.h"
@@ -56,6 +57,8 @@ class Service {
     std::optional<Error> load(MembersGuard guard = {});
     // The cluster, with the servers that have joined. Can be called before `load`.
     Deployment deployment() const { return keeper_->current(); }
+    // Makes a port admit the users that the cluster's file names, now and after each `reload`.
+    void admit_users_at(std::shared_ptr<LocalUsers> port);
 
     // Answers requests until `stop`, or until the server cannot continue; then it returns an error.
     Result<bool> run() { return server_->run(); }
@@ -82,9 +85,10 @@ class Service {
     const ServeRequest request_;
     Deployment deployment_;  // as last read, with the servers that have joined
     const OperatorLog log_;
-    std::shared_ptr<Outside> outside_;            // used until load()
-    Address reached_at_;                          // the address of our server from this host
-    Listener http_;                               // empty: no gateway
+    std::shared_ptr<Outside> outside_;  // used until load()
+    Address reached_at_;                // the address of our server from this host
+    Listener http_;                     // empty: no gateway
+    std::vector<std::shared_ptr<LocalUsers>> ports_;
     std::unique_ptr<Leadership> leadership_;      // null if there is no shell command
     std::unique_ptr<ServerRecording> recording_;  // null if nothing is recorded
     std::unique_ptr<TcpServer> server_;

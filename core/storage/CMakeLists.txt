@@ -4,7 +4,7 @@ wavetank_layer(NAME core/storage
             storage_reader.cc storage_recovery.cc storage_schema.cc storage_writer.cc stored_state.cc
             wal_audit.cc conversion/version_1.cc conversion/version_1_rows.cc files/system_directory.cc
             files/lost_files.cc sqlite/gathering_vfs.cc sqlite/sqlite.cc
-    DEPS core/base core/quorum core/raft
+    DEPS core/base core/process core/quorum core/raft
     LIBS fmt::fmt SQLite::SQLite3
     TEST_DEPS sim/storage)
 if(WAVETANK_FUZZ)

@@ -6,6 +6,8 @@
 
 #include <bit>
 
+#include "core/process/descriptor.h"
+#include "core/process/private_files.h"
 #include "core/storage/storage_recovery.h"
 #include "core/storage/storage_schema.h"
 #include "core/storage/wal_audit.h"
@@ -21,11 +23,21 @@ Error refusal(const SqliteStorage::Setup& setup, const Error& why) {
                              setup.server.value(), why.message)};
 }
 
+// SQLite's own VFS would follow the umask. It gives the files beside a database the mode of that.
+// An existing file is not opened here, because closing it would end the locks of this process.
+Result<SqliteDatabase> open_or_create(const SqliteStorage::Setup& setup,
+                                      const SqliteDatabase::Place& place) {
+    if (setup.vfs.empty()) {
+        const OwnedDescriptor created(open_private_file(place.path, O_WRONLY | O_EXCL));
+    }
+    return SqliteDatabase::open(place, kFlags | SQLITE_OPEN_CREATE);
+}
+
 // Keeps other processes out of the directory for as long as the connection is open. SQLite's own
 // locks do not do this, because with a write-ahead log readers may work beside the writer.
 Result<SqliteDatabase> lock(const SqliteStorage::Setup& setup) {
-    Result<SqliteDatabase> lock = SqliteDatabase::open({setup.directory + "/raft.lock", setup.vfs},
-                                                       kFlags | SQLITE_OPEN_CREATE);
+    Result<SqliteDatabase> lock =
+        open_or_create(setup, {setup.directory + "/raft.lock", setup.vfs});
     if (!lock.ok()) return lock.error();
     // Enough for `inspect` of earlier releases, which takes the lock for a moment.
     constexpr int kLockMilliseconds = 500;
@@ -81,7 +93,7 @@ std::optional<Error> check_identity(const SqliteStorage::Setup& setup, SqliteDat
 
 Result<SqliteDatabase> open_writer(const SqliteStorage::Setup& setup,
                                    const SqliteDatabase::Place& place) {
-    Result<SqliteDatabase> database = SqliteDatabase::open(place, kFlags | SQLITE_OPEN_CREATE);
+    Result<SqliteDatabase> database = open_or_create(setup, place);
     if (!database.ok()) return database.error();
     const Result<bool> is_new = is_new_database(database.value());
     if (!is_new.ok()) return is_new.error();

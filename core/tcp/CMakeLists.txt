@@ -2,8 +2,8 @@ wavetank_layer(NAME core/tcp
     SOURCES acceptor.cc backup_marks.cc connection.cc dialer.cc filling_directory.cc greetings.cc last_copy.cc operator_log.cc
             peer.cc rivals.cc role_log.cc send_queue.cc server_recording.cc storage_worker.cc tcp_server.cc
             roster/members_gate.cc roster/roster.cc roster/roster_messages.cc roster/roster_service.cc
-            sockets/address.cc sockets/address_race.cc sockets/asio.cc sockets/listener.cc
-            sockets/descriptor_budget.cc sockets/name_lookup.cc sockets/stream.cc
+            sockets/accept_loop.cc sockets/address.cc sockets/address_race.cc sockets/asio.cc sockets/listener.cc
+            sockets/local_users.cc sockets/descriptor_budget.cc sockets/name_lookup.cc sockets/stream.cc
     DEPS core/application core/backup core/base core/env core/process core/quorum core/raft core/recording core/server
          core/storage core/tls core/wire
     LIBS Boost::headers Threads::Threads fmt::fmt

@@ -14,11 +14,11 @@
 #include "core/wire/client_codec.h"
 #include "core/wire/frame.h"
 #include "core/wire/raft_codec.h"
+#include "core/wire/refusal.h"
 
 namespace wavetank {
 namespace {
 
-constexpr std::chrono::milliseconds kPauseAfterFailure(200);
 // The number of client ids that may use one connection, and the memory that each of them needs.
 constexpr std::size_t kLanesPerConnectionMax = 65'536;
 constexpr std::size_t kLaneBytes = 100;
@@ -65,7 +65,7 @@ asio::ip::address host_of(const tcp::socket& socket) {
 class Acceptor::Incoming final : public Connection::User {
  public:
     Incoming(Acceptor& acceptor, tcp::socket socket, Hosts::iterator from)
-        : host(from), timer(acceptor.socket_.get_executor()), acceptor_(acceptor) {
+        : host(from), timer(acceptor.accepts_.executor()), acceptor_(acceptor) {
         boost::system::error_code unknown;
         const tcp::endpoint there = socket.remote_endpoint(unknown);
         place =
@@ -113,35 +113,17 @@ class Acceptor::Incoming final : public Connection::User {
 };
 
 Acceptor::Acceptor(tcp::acceptor socket, Setup setup, User& user, const OperatorLog& log)
-    : socket_(std::move(socket)),
-      pause_(socket_.get_executor()),
-      setup_(std::move(setup)),
+    : setup_(std::move(setup)),
+      accepts_(std::move(socket),
+               {.users = setup_.credentials ? nullptr : setup_.users,
+                .refusal = refusal_frame,
+                .take = [this](tcp::socket accepted) { begin(std::move(accepted)); },
+                .log = log}),
       user_(user),
       log_(log),
       log_of_servers_(log) {}
 
 Acceptor::~Acceptor() = default;
-
-uint16_t Acceptor::port() const {
-    return socket_.local_endpoint().port();
-}
-
-void Acceptor::accept() {
-    socket_.async_accept([this](const boost::system::error_code& error, tcp::socket socket) {
-        if (closed_) return;
-        if (!error) {
-            begin(std::move(socket));
-            accept();
-            return;
-        }
-        // For example, too many open files. Trying again at once would not help.
-        log_(fmt::format("cannot accept a connection: {}", error.message()));
-        pause_.expires_after(kPauseAfterFailure);
-        pause_.async_wait([this](const auto& ended) {
-            if (!ended && !closed_) accept();
-        });
-    });
-}
 
 void Acceptor::begin(tcp::socket socket) {
     if (incoming_.size() - servers_.size() >= setup_.connections_max) make_room();
@@ -153,7 +135,7 @@ void Acceptor::begin(tcp::socket socket) {
     incoming.heard = ++heard_;
     incoming.timer.expires_after(std::chrono::nanoseconds(setup_.handshake_timeout.nanos));
     incoming.timer.async_wait([this, &incoming](const auto& error) {
-        if (error || closed_ || !incoming_.contains(&incoming) || incoming.who) return;
+        if (error || !incoming_.contains(&incoming) || incoming.who) return;
         end(incoming, "it sends nothing");
     });
     // Send our handshake at once, so that a caller with a wrong address can detect it as well.
@@ -357,16 +339,13 @@ void Acceptor::forget(Incoming& incoming) {
     if (--incoming.host->second == 0) hosts_.erase(incoming.host);
     const auto found = incoming_.find(&incoming);
     CHECK(found != incoming_.end());
-    asio::post(socket_.get_executor(),
+    asio::post(accepts_.executor(),
                [gone = std::shared_ptr<Incoming>(std::move(found->second))] {});
     incoming_.erase(found);
 }
 
 void Acceptor::close() {
-    closed_ = true;
-    boost::system::error_code ignored;
-    socket_.close(ignored);
-    pause_.cancel();
+    accepts_.close();
     for (const auto& [key, each] : incoming_) each->connection->close();
     incoming_.clear();
     servers_.clear();

@@ -19,6 +19,7 @@
 #include "core/raft/messages.h"
 #include "core/tcp/connection.h"
 #include "core/tcp/operator_log.h"
+#include "core/tcp/sockets/accept_loop.h"
 #include "core/tcp/sockets/listener.h"
 #include "core/tls/credentials.h"
 #include "core/wire/handshake.h"
@@ -43,9 +44,10 @@ class Acceptor {
     };
     struct Setup {
         Handshake ours;
-        // Without credentials, every caller is trusted to be who it claims, and may request
-        // everything.
+        // Without credentials, every caller that is admitted is trusted to be who it claims, and
+        // may request everything.
         std::shared_ptr<Credentials> credentials;
+        std::shared_ptr<LocalUsers> users = std::make_shared<LocalUsers>();
         Traffic* traffic =
             nullptr;  // counts the bytes of all connections; must outlive the acceptor
         Duration handshake_timeout = seconds(5);
@@ -62,9 +64,9 @@ class Acceptor {
     Acceptor(tcp::acceptor socket, Setup setup, User& user, const OperatorLog& log);
     ~Acceptor();
 
-    uint16_t port() const;
+    uint16_t port() const { return accepts_.port(); }
     // Starts to accept connections.
-    void open() { accept(); }
+    void open() { accepts_.start(); }
     // The connection that this server has opened to us; null if there is none. Valid until the
     // current handler of the event loop returns.
     Connection* connection_of(ServerId server) const;
@@ -80,7 +82,6 @@ class Acceptor {
     // The number of connections from each host. An IPv6 host has a whole /64 network of addresses.
     using Hosts = std::map<asio::ip::address, std::size_t>;
 
-    void accept();
     void begin(tcp::socket socket);
     std::optional<Error> welcome(Incoming& incoming, const Frame& frame);
     std::optional<Error> take(Incoming& incoming, const Frame& frame);
@@ -93,9 +94,8 @@ class Acceptor {
     void end(Incoming& incoming, const std::string& why);
     void forget(Incoming& incoming);
 
-    tcp::acceptor socket_;
-    asio::steady_timer pause_;
     const Setup setup_;
+    AcceptLoop accepts_;
     User& user_;
     // Two logs, so that lines caused by clients and strangers never suppress lines about servers.
     LimitedLog log_;
@@ -109,7 +109,6 @@ class Acceptor {
     std::vector<Incoming*> unflushed_;
     std::size_t held_ = 0;  // sum of `held` over `incoming_`
     uint64_t heard_ = 0;    // increases whenever any connection receives something
-    bool closed_ = false;
 };
 
 }  // namespace wavetank

@@ -5,6 +5,7 @@
 #include "core/base/bytes.h"
 #include "core/base/hash.h"
 #include "core/base/text.h"
+#include "core/process/private_files.h"
 
 namespace wavetank {
 namespace {
@@ -85,7 +86,7 @@ void BackupMarks::save() {
     if (snapshot_.index > marks_.rbegin()->first)
         out.u64(snapshot_.index.value()).u64(snapshot_.chain);
     if (path_.empty()) return;
-    (void)write_file(path_, Encoder().u64(hash_bytes(out.view())).rest(out.view()).view());
+    (void)write_private_file(path_, Encoder().u64(hash_bytes(out.view())).rest(out.view()).view());
 }
 
 }  // namespace wavetank

@@ -7,6 +7,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "core/wire/refusal.h"
+
 namespace wavetank {
 
 Dialer::Dialer(asio::io_context& io, Setup setup, User& user, OperatorLog log)
@@ -123,6 +125,10 @@ void Dialer::connected(tcp::socket socket) {
 
 std::optional<Error> Dialer::on_frame(const Frame& frame) {
     if (frame.kind != FrameKind::Handshake) return user_.on_frame(frame);
+    if (const std::optional<std::string> why = refusal_in(frame.bytes())) {
+        failed(*why, Problem::Refusal);
+        return std::nullopt;
+    }
     const Result<Handshake> theirs =
         decode_handshake(frame.bytes(), {setup_.ours.cluster, setup_.server, setup_.ours.server});
     if (!theirs.ok()) return theirs.error();
@@ -131,6 +137,8 @@ std::optional<Error> Dialer::on_frame(const Frame& frame) {
     }
     timer_.cancel();
     state_ = State::Open;
+    was_open_ = true;
+    refusal_.clear();
     pause_ = setup_.pause_min;
     if (std::exchange(told_, Problem::None) != Problem::None) {
         log_(fmt::format("connected to server {} at {} again", setup_.server.value(),
@@ -158,6 +166,7 @@ void Dialer::failed(const std::string& why, Problem problem) {
         std::rotate(addresses_.begin(), addresses_.begin() + 1, addresses_.end());
     }
     close();
+    refusal_ = problem == Problem::Refusal && !was_open_ ? why : "";
     if (std::exchange(told_, problem) != problem) {
         log_(fmt::format("cannot connect to server {} at {}: {}; trying again",
                          setup_.server.value(), to_string(setup_.address), why));

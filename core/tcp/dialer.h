@@ -68,6 +68,9 @@ class Dialer final : private Connection::User {
     bool open() const { return state_ == State::Open; }
     // The last attempt failed, and the next one has not started yet.
     bool paused() const { return state_ == State::Paused; }
+    // Why the server does not admit us. Empty if it has not said so in the last attempt, or if it
+    // has ever admitted us.
+    const std::string& refusal() const { return refusal_; }
     // Requires open().
     Connection& connection() { return *connection_; }
     // Ends the connection or the attempt without an event. Nothing happens until the next `want`.
@@ -75,7 +78,7 @@ class Dialer final : private Connection::User {
 
  private:
     enum class State : uint8_t { Idle, LookingUp, Connecting, Open, Paused };
-    enum class Problem : uint8_t { None, Name, Connection };
+    enum class Problem : uint8_t { None, Name, Connection, Refusal };
 
     std::optional<Error> on_frame(const Frame& frame) override;
     void on_part() override {
@@ -108,6 +111,8 @@ class Dialer final : private Connection::User {
     std::shared_ptr<Connection> connection_;  // null until connected
     asio::steady_timer timer_;
     Duration pause_;
+    std::string refusal_;
+    bool was_open_ = false;
     // The kind of failure that was logged last. It is not logged again until a connection succeeds.
     Problem told_ = Problem::None;
     bool told_of_old_addresses_ = false;  // since the last look-up that succeeded

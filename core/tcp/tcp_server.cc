@@ -240,6 +240,7 @@ RealServer::RealServer(Setup setup)
       acceptor_(setup.listener.accept_in(*io_),
                 {.ours = {setup.cluster, setup.options.id},
                  .credentials = credentials_,
+                 .users = setup.listener.users(),
                  .traffic = &counts_.traffic,
                  .connections_max = descriptor_budget().native,
                  .greeting = greetings_.ours()},

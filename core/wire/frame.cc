@@ -2,13 +2,17 @@
 #include "core/wire/frame.h"
 
 #include "core/base/bytes.h"
+#include "core/base/text.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/crc32c.h"
 #include "core/wire/quick_codec.h"
 #include "core/wire/raft_codec.h"
+#include "core/wire/refusal.h"
 
 namespace wavetank {
 namespace {
+
+constexpr std::string_view kRefused = "REFUSED ";
 
 template <class Word>
 void store(Word value, char* at) {
@@ -47,6 +51,18 @@ std::size_t append_frame(const Handshake& handshake, std::string& out) {
     out.resize(begin + kFrameHeaderBytes);
     encode(handshake, out);
     return finish_frame(FrameKind::Handshake, begin, out);
+}
+
+std::string refusal_frame(const std::string& why) {
+    std::string out(kFrameHeaderBytes, '\0');
+    out.append(kRefused).append(why, 0, kHandshakeBytesMax - kRefused.size());
+    finish_frame(FrameKind::Handshake, 0, out);
+    return out;
+}
+
+std::optional<std::string> refusal_in(std::string_view body) {
+    if (!body.starts_with(kRefused)) return std::nullopt;
+    return printable(body.substr(kRefused.size()));
 }
 
 Result<std::size_t> append_frame(const Message& message, std::string& out,

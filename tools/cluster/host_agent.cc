@@ -147,7 +147,12 @@ std::optional<Error> run_host_relay(const std::string& folder,
     if (!deployment.ok()) return deployment.error();
     const auto routes = LocalCluster::relay_routes(folder, deployment.value(), servers);
     if (!routes.ok()) return routes.error();
-    const auto relay = Relay::make({.routes = routes.value(), .control = kRelaySocket});
+    const auto relay =
+        Relay::make({.routes = routes.value(),
+                     .control = kRelaySocket,
+                     .users = deployment.value().allowed_users,
+                     .groups = deployment.value().allowed_groups,
+                     .log = [](const std::string& line) { fmt::print(stderr, "{}\n", line); }});
     if (!relay.ok()) return relay.error();
     relay.value()->run();
     return std::nullopt;

@@ -1,7 +1,6 @@
 // The parts of LocalCluster for servers on other hosts: where they run, and the files that go there
 // and come back.
 #include <fmt/format.h>
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <csignal>
@@ -10,6 +9,7 @@
 
 #include "core/base/letters.h"
 #include "core/base/text.h"
+#include "core/process/private_files.h"
 #include "tools/cluster/certificates.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/ports.h"
@@ -122,6 +122,28 @@ Result<LocalCluster> LocalCluster::create_in(const HostGroup& hosts, const std::
     return cluster;
 }
 
+Result<LocalCluster> LocalCluster::create_with_tls(const std::string& directory,
+                                                   Deployment deployment,
+                                                   std::vector<Deployment> seen) {
+    deployment.tls = std::filesystem::absolute(directory) / kCertificatesFolder;
+    if (std::filesystem::exists(deployment.tls))
+        return Error{fmt::format("{} exists already", deployment.tls)};
+    for (Deployment& each : seen) each.tls = deployment.tls;
+    if (auto error = make_certificates(deployment)) return *error;
+    Result<LocalCluster> cluster = create(directory, deployment, seen);
+    if (cluster.ok()) cluster.value().made_certificates_ = true;
+    return cluster;
+}
+
+std::optional<Error> LocalCluster::renew_certificates() {
+    if (auto error = this_machine()->remove(deployment_.tls)) return error;
+    if (auto error = make_certificates(deployment_)) return error;
+    Result<Deployed> renewed = load_deployed(file());
+    if (!renewed.ok()) return renewed.error();
+    deployment_.credentials = renewed.value().credentials;
+    return std::nullopt;
+}
+
 void LocalCluster::undo_creation() const {
     std::error_code ignored;
     std::filesystem::remove(file(), ignored);
@@ -231,7 +253,7 @@ std::optional<Error> LocalCluster::fetch_recordings() const {
         if (!was_started(id)) return std::nullopt;
         const std::shared_ptr<ServerHost> here = this_machine();
         if (auto error = here->remove(recording_of(id))) return error;
-        if (records_) ::mkdir(recording_of(id).c_str(), 0700);
+        if (records_) create_private_folder(recording_of(id));
         for (const char* ending : {".log", ".recording"}) {
             auto error =
                 copy_files({*host_of(id), place_on_host(id, ending)}, {*here, place(id, ending)});

@@ -11,6 +11,7 @@
 
 #include "core/base/text.h"
 #include "core/process/durable_file.h"
+#include "core/process/private_files.h"
 #include "core/service/deployed.h"
 #include "core/service/joining/roster_client.h"
 #include "core/storage/sqlite_storage.h"
@@ -125,13 +126,11 @@ Result<LocalCluster> LocalCluster::write_and_open(const std::string& directory,
                                                   const Deployment& deployment,
                                                   const std::vector<Deployment>& seen) {
     const std::string file = file_in(directory);
-    std::error_code failure;
-    std::filesystem::create_directories(directory, failure);
-    if (failure) return Error{fmt::format("cannot create {}: {}", directory, failure.message())};
+    if (auto error = create_durable_folders(directory)) return *error;
     for (std::size_t i = 0; i < seen.size(); ++i) {
-        const auto problem =
-            write_file(fmt::format("{}/{}.textproto", directory, deployment.servers[i].id.value()),
-                       print_deployment(seen[i]));
+        const auto problem = write_private_file(
+            fmt::format("{}/{}.textproto", directory, deployment.servers[i].id.value()),
+            print_deployment(seen[i]));
         if (problem) return Error{*problem};
     }
     if (auto error = replace_durably({file}, print_deployment(deployment))) return *error;
@@ -178,7 +177,7 @@ std::optional<Error> LocalCluster::renumber(uint64_t number) {
             return error;
     }
     deployment_.cluster = number;
-    return std::nullopt;
+    return made_certificates_ ? renew_certificates() : std::nullopt;
 }
 
 std::vector<ServerId> LocalCluster::servers() const {
@@ -222,10 +221,7 @@ std::string LocalCluster::file_of(ServerId id) const {
 // killed before it has created its database. Then nobody could tell whether it is new or has lost
 // its disk. If there is a database, the server moves its log when it starts.
 std::optional<Error> LocalCluster::make_database(ServerId id) const {
-    std::error_code failure;
-    std::filesystem::create_directories(place(id, ""), failure);
-    if (failure)
-        return Error{fmt::format("cannot create {}: {}", place(id, ""), failure.message())};
+    if (auto error = create_durable_folders(place(id, ""))) return error;
     const bool spare = deployment_.find(id)->role == DeployedRole::Spare;
     const auto storage =
         SqliteStorage::open({.directory = place(id, ""),
@@ -243,8 +239,7 @@ Result<std::vector<std::string>> LocalCluster::prepare_here(ServerId id, bool jo
     if (!joins && !was_started(id)) {
         if (auto problem = make_database(id)) return *problem;
     }
-    if (is_loopback(deployment_.find(id)->host)) return std::vector<std::string>();
-    return std::vector<std::string>{"--insecure"};
+    return std::vector<std::string>();
 }
 
 std::optional<Error> LocalCluster::start(ServerId id, bool joins,
@@ -256,13 +251,13 @@ std::optional<Error> LocalCluster::start(ServerId id, bool joins,
     const auto options = on_hosts() ? prepare_host(id, joins) : prepare_here(id, joins);
     if (!options.ok()) return options.error();
     const HostPaths there = kept.host->paths();
-    // Programs of earlier releases know only --data, the old name of --dir.
     std::vector<std::string> words = {
         there.program, "serve",
         "--id",        std::to_string(id.value()),
         "--cluster",   there.folder + file_of(id).substr(directory_.size()),
-        "--data",      kept.mark};
+        "--dir",       kept.mark};
     if (joins) words.emplace_back("--join");
+    if (insecure_) words.emplace_back("--insecure");
     if (records_) words.insert(words.end(), {"--record", place_on_host(id, ".recording")});
     if (record_bytes_max_ > 0) {
         words.insert(words.end(), {"--record-limit", std::to_string(record_bytes_max_)});

@@ -55,6 +55,8 @@ class LocalCluster {
     };
     // A new cluster on the loopback address. Its number is new, or the one in the certificates.
     static Result<Deployment> new_deployment(const Size& size);
+    // An error if one of its ports is in use on this machine.
+    static std::optional<Error> check_ports(const Deployment& deployment);
     // Creates the directory and the cluster's file. An error if there is a cluster already, or if
     // one of its ports is in use.
     static Result<LocalCluster> create(const std::string& directory, const Size& size);
@@ -62,6 +64,9 @@ class LocalCluster {
     // order.
     static Result<LocalCluster> create(const std::string& directory, const Deployment& deployment,
                                        const std::vector<Deployment>& seen);
+    // The same with new certificates.
+    static Result<LocalCluster> create_with_tls(const std::string& directory, Deployment deployment,
+                                                std::vector<Deployment> seen);
     // The same for servers that end with the starting thread. `program` runs them; empty: this one.
     static Result<LocalCluster> create_temporary(const std::string& directory,
                                                  const Deployment& deployment,
@@ -95,7 +100,8 @@ class LocalCluster {
     const Deployed& deployment() const { return deployment_; }
     const std::string& directory() const { return directory_; }
     std::string file() const { return file_in(directory_); }
-    // Writes another number into the cluster's files. Requires that no server runs.
+    // Writes another number into the cluster's files. Requires that no server runs, and
+    // that the certificates, if there are any, are those of `create_with_tls`.
     std::optional<Error> renumber(uint64_t number);
     std::vector<ServerId> servers() const;
     KeptProcess process(ServerId id) const;
@@ -116,6 +122,9 @@ class LocalCluster {
     // Each server that starts from now on gets these variables, as "NAME=VALUE".
     using Variables = std::function<std::vector<std::string>()>;
     void set_variables(Variables variables) { variables_ = std::move(variables); }
+
+    // Each server that starts from now on gets --insecure. Only for a user who has given that.
+    void pass_on_insecure() { insecure_ = true; }
 
     // Each server that starts from now on records what it gets, in recording_of(id). Zero: up to
     // the usual limit.
@@ -200,7 +209,8 @@ class LocalCluster {
     const HostGroup::Member* find_host(ServerId id) const;
     const std::shared_ptr<ServerHost>& host_of(ServerId id) const;
     std::vector<ServerId> servers_on(const ServerHost& host) const;
-    static std::optional<Error> check_ports(const Deployment& deployment);
+    // Replaces the certificates that this object has made by some for its present number.
+    std::optional<Error> renew_certificates();
     // The cluster's file for this server.
     std::string file_of(ServerId id) const;
     std::optional<Error> make_database(ServerId id) const;
@@ -217,6 +227,7 @@ class LocalCluster {
     bool made_certificates_ = false;  // when this object was created
     Inside inside_;                   // may be empty, like the next
     Variables variables_;
+    bool insecure_ = false;
     bool records_ = false;
     uint64_t record_bytes_max_ = 0;
 };

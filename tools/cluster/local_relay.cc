@@ -30,6 +30,7 @@ std::string relay_host(std::size_t from, std::size_t to) {
 // With port zero, the relay uses the ports of the servers.
 Deployment seen_by(std::size_t from, Deployment deployment, uint16_t relay_port) {
     deployment.announce.clear();  // the relay's addresses are not for clients
+    if (!deployment.tls.empty()) deployment.tls = std::filesystem::absolute(deployment.tls);
     for (std::size_t to = 0; to < deployment.servers.size(); ++to) {
         if (to == from) continue;
         deployment.servers[to].host = relay_host(from, to);
@@ -160,7 +161,10 @@ Result<std::vector<Relay::Route>> LocalCluster::relay_routes(const std::string& 
 Result<Relay::Setup> LocalCluster::relay_setup() const {
     const auto routes = relay_routes(directory_, deployment_, servers());
     if (!routes.ok()) return routes.error();
-    return Relay::Setup{.routes = routes.value(), .control = directory_ + "/" + kRelaySocket};
+    return Relay::Setup{.routes = routes.value(),
+                        .control = directory_ + "/" + kRelaySocket,
+                        .users = deployment_.allowed_users,
+                        .groups = deployment_.allowed_groups};
 }
 
 Result<Cuts> LocalCluster::tell_one_relay(const KeptProcess& relay, const std::string& order,

@@ -17,6 +17,7 @@
 #include "core/base/text.h"
 #include "core/process/descriptor.h"
 #include "core/process/durable_file.h"
+#include "core/process/private_files.h"
 #include "core/process/subprocess.h"
 #include "core/tcp/sockets/listener.h"
 #include "tools/relay/control.h"
@@ -77,13 +78,6 @@ std::string birth_file_of(const KeptProcess& process) {
     return std::filesystem::path(process.pid_file).replace_extension(".born");
 }
 
-// For processes that an earlier release has started.
-bool writes_to(const std::string& folder, const std::filesystem::path& log) {
-    std::error_code unknown;
-    const auto output = std::filesystem::read_symlink(folder + "/fd/1", unknown);
-    return !unknown && output == log && std::filesystem::is_regular_file(log, unknown);
-}
-
 }  // namespace
 
 std::shared_ptr<ServerHost> this_machine() {
@@ -109,8 +103,7 @@ Result<ProcessState> ThisMachine::look(const KeptProcess& process) {
     const std::string words = content_of(folder + "/cmdline");
     if (words.find(process.mark + '\0') != std::string::npos ||
         (!words.empty() &&
-         (content_of(birth_file_of(process)) == birth_of(noted, process.pid_file) ||
-          writes_to(folder, process.log)))) {
+         content_of(birth_file_of(process)) == birth_of(noted, process.pid_file))) {
         const ProcessUsage usage = usage_of(noted);
         state = {.id = noted,
                  .gone = false,
@@ -131,8 +124,7 @@ std::optional<Error> ThisMachine::start(const KeptProcess& process,
         return Error{fmt::format("the process of {} still does not end", process.pid_file)};
     }
     const OwnedDescriptor nothing(::open("/dev/null", O_RDONLY | O_CLOEXEC));
-    const OwnedDescriptor log(
-        ::open(process.log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
+    const OwnedDescriptor log(open_private_file(process.log, O_WRONLY | O_APPEND));
     if (log.number() < 0) return file_failure("write", process.log);
     Result<Subprocess> started = Subprocess::start({.words = words,
                                                     .input = nothing.number(),
@@ -142,10 +134,12 @@ std::optional<Error> ThisMachine::start(const KeptProcess& process,
                                                     .tied = tied});
     if (!started.ok()) return started.error();
     // Without this file nobody could find the process again, so it is then killed.
-    const auto problem = write_file(process.pid_file, std::to_string(started.value().id()) + "\n");
+    const auto problem =
+        write_private_file(process.pid_file, std::to_string(started.value().id()) + "\n");
     if (problem) return Error{*problem};
     started.value().await_word(process.mark);
-    (void)write_file(birth_file_of(process), birth_of(started.value().id(), process.pid_file));
+    (void)write_private_file(birth_file_of(process),
+                             birth_of(started.value().id(), process.pid_file));
     started.value().release();
     return std::nullopt;
 }
@@ -190,8 +184,8 @@ std::optional<Error> ThisMachine::write(const std::string& path, const FilePiece
     const std::string parent = std::filesystem::absolute(path).parent_path();
     if (auto error = create_durable_folders(parent)) return error;
     const std::string part = path + ".part";
-    const int anew = piece.offset == 0 ? O_CREAT | O_TRUNC : 0;
-    const OwnedDescriptor file(::open(part.c_str(), O_WRONLY | O_CLOEXEC | anew, 0600));
+    const OwnedDescriptor file(piece.offset == 0 ? open_private_file(part, O_WRONLY | O_TRUNC)
+                                                 : ::open(part.c_str(), O_WRONLY | O_CLOEXEC));
     const auto give_up = [&] {
         Error error = file_failure("write", path);
         ::unlink(part.c_str());

@@ -12,6 +12,9 @@
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 
+#include "core/tcp/sockets/accept_loop.h"
+#include "core/tcp/sockets/listener.h"
+#include "core/wire/refusal.h"
 #include "tools/relay/control.h"
 #include "tools/relay/pipe_pair.h"
 
@@ -25,18 +28,15 @@ constexpr std::size_t kPairsPerRouteMax = 32;
 
 class TcpRelay final : public Relay {
  public:
-    TcpRelay(std::vector<Route> routes, Duration delay) : delay_(delay), control_(io_) {
-        for (Route& route : routes) doors_.emplace_back(io_, std::move(route));
-    }
-    std::optional<Error> listen(const std::string& control);
+    explicit TcpRelay(Duration delay) : delay_(delay), control_(io_) {}
+    std::optional<Error> listen(const Setup& setup);
     void run() override { io_.run(); }
     void stop() override { io_.stop(); }
 
  private:
     struct Door {
-        Door(asio::io_context& io, Route to) : route(std::move(to)), acceptor(io) {}
         Route route;
-        tcp::acceptor acceptor;
+        std::optional<AcceptLoop> accepts;
         std::list<std::shared_ptr<PipePair>> pairs;
     };
     // A caller on the control socket.
@@ -46,8 +46,7 @@ class TcpRelay final : public Relay {
         std::string words;
         std::string answer;
     };
-    static std::optional<Error> open(Door& door);
-    void accept(Door& door);
+    std::optional<Error> open(const Route& route, const OperatorLog& log);
     void welcome(Door& door, tcp::socket socket);
     void accept_caller();
     void hear(const std::shared_ptr<Caller>& caller);
@@ -55,35 +54,42 @@ class TcpRelay final : public Relay {
 
     asio::io_context io_{1};
     const Duration delay_;
+    const std::shared_ptr<LocalUsers> users_ = std::make_shared<LocalUsers>();
     Cuts cuts_;
     Delays delays_;
     std::list<Door> doors_;
     local::acceptor control_;
 };
 
-std::optional<Error> TcpRelay::open(Door& door) {
-    const Address& at = door.route.listen;
+std::optional<Error> TcpRelay::open(const Route& route, const OperatorLog& log) {
     boost::system::error_code error;
-    asio::ip::make_address(door.route.target.host, error);
+    asio::ip::make_address(route.target.host, error);
     if (error) {
         return Error{
             fmt::format("the relay needs a number as address, such as 127.0.0.1, and not {}",
-                        to_string(door.route.target))};
+                        to_string(route.target))};
     }
-    const tcp::endpoint place(asio::ip::make_address(at.host, error), at.port);
-    if (!error) door.acceptor.open(place.protocol(), error);
-    if (!error) door.acceptor.set_option(tcp::acceptor::reuse_address(true), error);
-    if (!error) door.acceptor.bind(place, error);
-    if (!error) door.acceptor.listen(tcp::acceptor::max_listen_connections, error);
-    if (!error) return std::nullopt;
-    return Error{fmt::format("the relay cannot listen at {}: {}", to_string(at), error.message())};
+    const Result<Listener> listener = Listener::open(route.listen);
+    if (!listener.ok()) return Error{"the relay " + listener.error().message};
+    Door& door = doors_.emplace_back();
+    door.route = route;
+    door.accepts.emplace(
+        listener.value().accept_in(io_),
+        AcceptLoop::Setup{
+            .users = users_,
+            .refusal = refusal_frame,
+            .take = [this, &door](tcp::socket socket) { welcome(door, std::move(socket)); },
+            .log = log});
+    door.accepts->start();
+    return std::nullopt;
 }
 
-std::optional<Error> TcpRelay::listen(const std::string& control) {
-    for (Door& door : doors_) {
-        if (auto problem = open(door)) return problem;
-        accept(door);
+std::optional<Error> TcpRelay::listen(const Setup& setup) {
+    users_->allow({.users = setup.users, .groups = setup.groups});
+    for (const Route& route : setup.routes) {
+        if (auto problem = open(route, setup.log)) return problem;
     }
+    const std::string& control = setup.control;
     if (control.empty()) return std::nullopt;
     if (control.size() > kControlPathMax) return control_path_too_long(control);
     ::unlink(control.c_str());
@@ -99,14 +105,6 @@ std::optional<Error> TcpRelay::listen(const std::string& control) {
     }
     accept_caller();
     return std::nullopt;
-}
-
-void TcpRelay::accept(Door& door) {
-    door.acceptor.async_accept([this, &door](const auto& error, tcp::socket socket) {
-        if (error == asio::error::operation_aborted) return;
-        if (!error) welcome(door, std::move(socket));
-        accept(door);
-    });
 }
 
 void TcpRelay::welcome(Door& door, tcp::socket socket) {
@@ -173,8 +171,8 @@ std::string TcpRelay::obey(const std::string& words) {
 }  // namespace
 
 Result<std::unique_ptr<Relay>> Relay::make(const Setup& setup) {
-    auto relay = std::make_unique<TcpRelay>(setup.routes, setup.delay);
-    if (auto problem = relay->listen(setup.control)) return *std::move(problem);
+    auto relay = std::make_unique<TcpRelay>(setup.delay);
+    if (auto problem = relay->listen(setup)) return *std::move(problem);
     return std::unique_ptr<Relay>(std::move(relay));
 }
 

@@ -8,11 +8,13 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "core/base/result.h"
 #include "core/base/time.h"
+#include "core/tcp/operator_log.h"
 #include "core/tcp/sockets/address.h"
 #include "tools/relay/cuts.h"
 
@@ -30,6 +32,10 @@ class Relay {
         // The path of its control socket; an old socket at this path is replaced. Empty: none.
         std::string control;
         Duration delay = {};  // of all data, in each direction
+        // Admitted besides this user and root (core/tcp/sockets/local_users.h).
+        std::set<std::string> users = {};
+        std::set<std::string> groups = {};
+        OperatorLog log = [](const std::string&) {};
     };
     // Starts to listen. The error names the address.
     static Result<std::unique_ptr<Relay>> make(const Setup& setup);

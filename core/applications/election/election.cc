@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <filesystem>
 #include <mutex>
 #include <thread>
 #include <vector>
@@ -11,6 +10,8 @@
 #include "core/applications/election/leadership.h"
 #include "core/applications/election/note.h"
 #include "core/backup/claim.h"
+#include "core/process/durable_file.h"
+#include "core/process/private_files.h"
 #include "core/quorum/configuration.h"
 #include "core/storage/sqlite_storage.h"
 #include "core/tcp/sockets/listener.h"
@@ -77,10 +78,12 @@ Result<std::unique_ptr<SqliteStorage>> open_storage(const Election::Setup& setup
                          ? "`create` is only for the very first start"
                          : "set `create` if this is the very first start of this member; if its "
                            "disk was lost, see `join`";
-    std::error_code failure;
-    if (setup.create || setup.join) std::filesystem::create_directories(setup.directory, failure);
-    if (!failure) return SqliteStorage::open(storage);
-    return Error{fmt::format("cannot create {}: {}", setup.directory, failure.message())};
+    if (setup.create || setup.join) {
+        if (auto error = create_durable_folders(setup.directory)) return *error;
+    }
+    auto opened = SqliteStorage::open(storage);
+    if (opened.ok()) make_data_private(setup.directory);
+    return opened;
 }
 
 }  // namespace
@@ -108,6 +111,7 @@ Result<std::unique_ptr<Election>> Election::start(const Setup& setup) {
     }
     Result<Listener> listener = listen(setup, members.value().at(ServerId(setup.id)));
     if (!listener.ok()) return listener.error();
+    listener.value().users()->allow({.users = setup.allow_user, .groups = setup.allow_group});
     auto storage = open_storage(setup, members.value());
     if (!storage.ok()) return storage.error();
     Result<Recovered> recovered = storage.value()->recover();

@@ -21,6 +21,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "core/applications/election/member_state.h"
@@ -59,6 +60,9 @@ class Election {
         std::chrono::milliseconds election_timeout{600};
         // Receives lines for operators, one at a time, from another thread.
         std::function<void(const std::string& line)> log = {};
+        // Without `tls`, a loopback address admits this user, root, and these users and groups.
+        std::set<std::string> allow_user = {};
+        std::set<std::string> allow_group = {};
     };
     // Starts the member in a thread of its own. The error says what is wrong with the setup, the
     // port, the certificates or the data.

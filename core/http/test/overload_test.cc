@@ -67,5 +67,9 @@ TEST_F(OverloadTest, AWriteThatFoundNoLeaderGets503) {
     EXPECT_THAT(put.error(), testing::HasSubstr("An earlier request with this Idempotency-Key"));
 }
 
+TEST_F(OverloadTest, ATransferWithoutALeaderGets503) {
+    EXPECT_EQ(open(ReplyStatus::NotLeader).post("/v1/transfer", "{}").status, 503U);
+}
+
 }  // namespace
 }  // namespace wavetank

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "core/process/durable_file.h"
+#include "core/process/private_files.h"
 
 namespace wavetank {
 namespace {
@@ -39,13 +40,14 @@ DataCopy::~DataCopy() {
 std::optional<Error> DataCopy::make() const {
     return copying_to(path_, [this]() -> std::optional<Error> {
         std::filesystem::remove_all(draft_);
-        std::filesystem::create_directory(draft_, data_);
+        if (auto error = create_durable_folders(draft_)) return error;
         for (const auto& file : std::filesystem::directory_iterator(data_)) {
             if (!file.is_regular_file()) continue;
             const std::filesystem::path copy = draft_ / file.path().filename();
             copy_whole(file, copy);
             if (auto error = sync_path(copy)) return error;
         }
+        make_data_private(draft_);
         return std::nullopt;
     });
 }

@@ -10,6 +10,7 @@
 #include <cstring>
 #include <filesystem>
 
+#include "core/process/private_files.h"
 #include "core/storage/files/lost_files.h"
 
 namespace wavetank {
@@ -104,7 +105,7 @@ Result<FileDirectory::FileRef> SystemDirectory::open(const std::string& name) {
 // because the system caches each part as one unit, and later syncs look at all blocks of a unit.
 void SystemDirectory::fill(const std::string& name, uint64_t bytes, Zeros zeros) {
     const std::string path = path_ + "/" + name;
-    const int file = ::openat(folder_, name.c_str(), O_RDWR | O_CLOEXEC | O_CREAT | O_EXCL, 0644);
+    const int file = open_private_file(name, O_RDWR | O_EXCL, folder_);
     if (file < 0) return;
     SystemFile out(file, {path, path}, folder_);
     if (zeros == Zeros::Reserved) {

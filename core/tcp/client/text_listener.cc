@@ -1,8 +1,6 @@
 // A connection is first in `unheard_`, then in `ready_`, and then with its lane in `served_`.
 #include "core/tcp/client/text_listener.h"
 
-#include <fmt/format.h>
-
 #include <utility>
 
 namespace wavetank {
@@ -13,31 +11,25 @@ constexpr std::chrono::milliseconds kPause(100);  // before something is tried a
 }  // namespace
 
 TextListener::TextListener(asio::io_context& io, const Listener& listener, Setup setup)
-    : TextListener(io, listener.accept_in(io), std::move(setup)) {}
+    : TextListener(io, listener.accept_in(io), listener.users(), std::move(setup)) {}
 
-TextListener::TextListener(asio::io_context& io, tcp::acceptor acceptor, Setup setup)
-    : setup_(std::move(setup)), acceptor_(std::move(acceptor)), accept_again_(io), look_again_(io) {
-    accept();
+TextListener::TextListener(asio::io_context& io, tcp::acceptor acceptor,
+                           std::shared_ptr<LocalUsers> users, Setup setup)
+    : setup_(std::move(setup)),
+      accepts_(std::move(acceptor),
+               {.users = setup_.demands_certificate ? nullptr : std::move(users),
+                .refusal = setup_.refusal,
+                .take = [this](tcp::socket socket) { await_bytes(std::move(socket)); },
+                .log = setup_.log,
+                .close_one = [this] { return close_oldest_unheard(); }}),
+      look_again_(io) {
+    accepts_.start();
 }
 
-void TextListener::accept() {
-    acceptor_.async_accept([this](const auto& error, tcp::socket socket) {
-        if (closed_) return;
-        if (!error) {
-            await_bytes(std::move(socket));
-            return accept();
-        }
-        // Probably, too many files are open.
-        if (!unheard_.empty()) {
-            unheard_.erase(unheard_.begin());
-            return accept();
-        }
-        setup_.log(fmt::format("cannot accept a connection now: {}", error.message()));
-        accept_again_.expires_after(kPause);
-        accept_again_.async_wait([this](const auto& stopped) {
-            if (!stopped) accept();
-        });
-    });
+bool TextListener::close_oldest_unheard() {
+    if (unheard_.empty()) return false;
+    unheard_.erase(unheard_.begin());
+    return true;
 }
 
 void TextListener::await_bytes(tcp::socket accepted) {
@@ -97,7 +89,7 @@ void TextListener::make_room() {
 }
 
 std::optional<tcp::socket> TextListener::next(ClientLoop::Lane& lane, Instant deadline) {
-    if (ready_.empty() && !closed_) {
+    if (ready_.empty() && accepts_.is_open()) {
         idle_.insert(&lane);
         lane.sleep(deadline);
         idle_.erase(&lane);
@@ -115,9 +107,7 @@ void TextListener::serve(TextConnection& connection, const std::function<void()>
 }
 
 void TextListener::close() {
-    closed_ = true;
-    acceptor_.close();
-    accept_again_.cancel();
+    accepts_.close();
     look_again_.cancel();
     unheard_.clear();
     ready_.clear();

@@ -16,6 +16,7 @@
 
 #include "core/tcp/client/client_loop.h"
 #include "core/tcp/client/text_connection.h"
+#include "core/tcp/sockets/accept_loop.h"
 #include "core/tcp/sockets/listener.h"
 
 namespace wavetank {
@@ -33,11 +34,15 @@ class TextListener {
         std::chrono::nanoseconds patience = std::chrono::seconds(1);
         // Of all connections. Another one replaces one that waits, or is closed if none waits.
         std::size_t connections_max = SIZE_MAX;
+        // The answer to a user who is not admitted.
+        AcceptLoop::Refusal refusal = [](const std::string& why) { return why + "\n"; };
+        bool demands_certificate = false;  // then the lanes decide who is admitted
     };
     // Accepts connections from now on. `io` is the event loop of the lanes.
     TextListener(asio::io_context& io, const Listener& listener, Setup setup);
     // The same for a socket that already listens in `io`.
-    TextListener(asio::io_context& io, tcp::acceptor acceptor, Setup setup);
+    TextListener(asio::io_context& io, tcp::acceptor acceptor, std::shared_ptr<LocalUsers> users,
+                 Setup setup);
 
     // A connection that needs a lane. Nothing if there is none until the deadline, or sometimes
     // earlier. Suspends.
@@ -52,14 +57,13 @@ class TextListener {
     std::size_t unserved() const { return unheard_.size() + ready_.size(); }
 
  private:
-    void accept();
+    bool close_oldest_unheard();
     void await_bytes(tcp::socket accepted);
     void find_lane(tcp::socket socket);
     void make_room();
 
     const Setup setup_;
-    tcp::acceptor acceptor_;
-    asio::steady_timer accept_again_;
+    AcceptLoop accepts_;
     asio::steady_timer look_again_;
     uint64_t accepted_ = 0;
     std::map<uint64_t, tcp::socket> unheard_;  // by the order in which they were accepted
@@ -67,7 +71,6 @@ class TextListener {
     std::set<ClientLoop::Lane*> idle_;
     std::set<TextConnection*> served_;
     std::size_t leaving_ = 0;  // lanes whose connection was closed for another one
-    bool closed_ = false;
 };
 
 }  // namespace wavetank

@@ -27,6 +27,7 @@ boost::system::error_code listen_at(const tcp::endpoint& place, tcp::acceptor& a
 struct Listener::Socket {
     asio::io_context io;
     tcp::acceptor acceptor{io};
+    const std::shared_ptr<LocalUsers> users = std::make_shared<LocalUsers>();
 };
 
 Result<Listener> Listener::open(const Address& address) {
@@ -58,6 +59,11 @@ tcp::acceptor Listener::accept_in(asio::io_context& io) const {
     const int handle = ::fcntl(ours.native_handle(), F_DUPFD_CLOEXEC, 0);
     CHECK(handle >= 0);
     return {io, ours.local_endpoint().protocol(), handle};
+}
+
+const std::shared_ptr<LocalUsers>& Listener::users() const {
+    CHECK(socket_ != nullptr);
+    return socket_->users;
 }
 
 uint16_t Listener::port() const {

@@ -8,6 +8,7 @@
 #include "core/base/result.h"
 #include "core/tcp/sockets/address.h"
 #include "core/tcp/sockets/asio.h"
+#include "core/tcp/sockets/local_users.h"
 
 namespace wavetank {
 
@@ -28,6 +29,9 @@ class Listener {
     // The port; if the address had port zero, the one that the system has chosen. Requires that the
     // object listens.
     uint16_t port() const;
+    // Who may use the port, if it is on loopback and demands no certificate. Requires that the
+    // object listens.
+    const std::shared_ptr<LocalUsers>& users() const;
 
  private:
     struct Socket;

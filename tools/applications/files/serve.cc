@@ -59,7 +59,8 @@ Result<Beside> start(const Arguments& given, const Deployment& cluster, const Op
          .log = log,
          .guard = guard});
     return Beside{.running = service,
-                  .guard = [guard](const MembersChange& change) { return guard->decide(change); }};
+                  .guard = [guard](const MembersChange& change) { return guard->decide(change); },
+                  .users = listener.value().users()};
 }
 
 Result<int> run_serve(const Program& program, const Arguments& given) {

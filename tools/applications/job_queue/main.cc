@@ -64,6 +64,8 @@ Result<int> run_beanstalk(const Program& program, const Arguments& given) {
         log(error->message);
         return kExitUsage;
     }
+    port.value().users()->allow(
+        {.users = deployed.value().allowed_users, .groups = deployed.value().allowed_groups});
     serve_beanstalk(client_setup(deployed.value(), log), port.value(), settings.value());
     return kExitPassed;
 }
@@ -79,8 +81,9 @@ SIGUSR1 it accepts no new jobs. A socket from systemd replaces --listen.
 )"),
     row::option(option::kCluster, "FILE", "the servers of the cluster, with their addresses"),
     row::option(option::kListen, "ADDRESS[:PORT]",
-                "where to listen, or unix:PATH; default: 127.0.0.1. Everybody who can reach it can "
-                "use the queue"),
+                "where to listen, or unix:PATH; default: 127.0.0.1, for this user, root, and those "
+                "that FILE names with allow_user or allow_group. Any other network address is open "
+                "to everybody who reaches it"),
     row::option(option::kPort, "PORT", "for an address without a port; default: 11300",
                 NumberRange{0, UINT16_MAX}),
     row::option(option::kMaxJobSize, "BYTES", "up to 16000000; default: 65535",

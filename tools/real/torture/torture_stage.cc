@@ -72,7 +72,7 @@ Result<Stage> set_stage_in_namespaces(const TortureCall& call) {
         seen.push_back(networks->seen_by(server, plain.value()));
     }
     Result<LocalCluster> cluster =
-        LocalCluster::create(call.directory, networks->for_clients(plain.value()), seen);
+        LocalCluster::create_with_tls(call.directory, networks->for_clients(plain.value()), seen);
     if (!cluster.ok()) return cluster.error();
     auto lock = lock_folder(call.directory);
     if (!lock.ok()) return lock.error();

@@ -158,9 +158,9 @@ examples:
                 "FILE names, if any"),
     row::option(option::kAsClient, "NAME", "use NAME.pem and NAME.key in DIR; default client"),
     row::text(R"(
-Without TLS, every client has full access. With TLS, the certificate has rights:
-read (get), write (put, append, cas, delete), admin (member add, member remove,
-transfer, snapshot). Everybody may use status and member list.
+With TLS, the certificate has rights: read (get), write (put, append, cas,
+delete), admin (member add, member remove, transfer, snapshot). Each one may use
+status and member list.
 
 more examples:
   wavetank client --cluster cluster.textproto member add 4

@@ -1,5 +1,6 @@
 // `wavetank cluster`: a cluster of processes on this machine, or on hosts that ssh reaches.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
@@ -56,10 +57,9 @@ int restore_each(const Program& program, const ClusterCall& call, const LocalClu
             return not_done(program, Error{cluster.name_of_server(id) +
                                            " was started before; --restore is for a new cluster"});
         }
-        // An application's own command may know only --data, the old name of --dir.
         const int code = run_command(
             own == program.commands.end() ? *subcommand_of<kRestoreCommand>() : **own, program,
-            {"--cluster", cluster.file(), "--id", std::to_string(id.value()), "--data",
+            {"--cluster", cluster.file(), "--id", std::to_string(id.value()), "--dir",
              cluster.data_of(id), "--", call.restore});
         if (code != kExitPassed) return code;
     }
@@ -224,7 +224,8 @@ int status(const Program& program, const ClusterCall& call, const LocalCluster& 
     for (const ServerId id : cluster.servers()) {
         const DeployedServer& server = *cluster.deployment().find(id);
         // With TLS, a gateway answers only on its own host.
-        const Address http{cluster.on_hosts() ? "127.0.0.1" : server.host, server.http_port};
+        const Address http{cluster.deployment().tls.empty() ? server.host : "127.0.0.1",
+                           server.http_port};
         add(fmt::to_string(id.value()), cluster.process(id),
             http.port == 0 ? "" : "http://" + to_string(http));
     }
@@ -374,24 +375,42 @@ std::optional<Error> check_size(const Arguments& given, const ClusterCall& call,
                     call.directory, servers.size(), servers.front().port)};
 }
 
-Result<LocalCluster> create_cluster(const ClusterCall& call) {
-    if (call.size.hosts.empty()) return LocalCluster::create(call.directory, call.size);
-    const Result<Deployment> deployment = LocalCluster::new_deployment(call.size);
-    if (!deployment.ok()) return deployment.error();
+// The cluster that the options ask for. An error is one of usage.
+Result<Deployment> plan_cluster(const ClusterCall& call) {
+    Result<Deployment> deployment = LocalCluster::new_deployment(call.size);
+    if (!deployment.ok() || !call.size.hosts.empty()) return deployment;
+    if (auto problem = LocalCluster::check_ports(deployment.value())) return *problem;
+    return deployment;
+}
+
+Result<LocalCluster> create_cluster(const ClusterCall& call, const Deployment& deployment) {
+    if (call.size.hosts.empty()) return LocalCluster::create(call.directory, deployment, {});
     const Result<HostGroup> hosts =
         HostGroup::reach({.hosts = call.size.hosts, .data = call.data, .patience = call.timeout});
     if (!hosts.ok()) return hosts.error();
-    return LocalCluster::create_in(hosts.value(), call.directory, deployment.value(),
+    return LocalCluster::create_in(hosts.value(), call.directory, deployment,
                                    LocalCluster::Ports::AsGiven);
+}
+
+// The process ids are private, and without them all servers would seem to be stopped.
+std::optional<Error> refuse_foreign_folder(const std::string& directory) {
+    std::error_code failure;
+    bool is_closed = false;
+    for (const auto& file : std::filesystem::directory_iterator(directory, failure)) {
+        is_closed |= file.path().extension() == ".pid" && ::access(file.path().c_str(), R_OK) != 0;
+    }
+    if (!is_closed && failure != std::errc::permission_denied) return std::nullopt;
+    return Error{
+        fmt::format("no permission to read {}; if its cluster runs as another user, give the "
+                    "command as that user",
+                    directory)};
 }
 
 Result<LocalCluster> find_cluster(const Program& program, const Verb& verb, const ClusterCall& call,
                                   const Arguments& given) {
-    const bool there = std::filesystem::exists(LocalCluster::file_in(call.directory));
-    if (!call.size.tls.empty() && (there || verb.run != start)) {
+    if (!call.size.tls.empty()) {
         return Error{"--tls is for a new cluster; one that is there has it in its file, or not"};
     }
-    if (!there && verb.run == start) return create_cluster(call);
     Result<LocalCluster> cluster = LocalCluster::open(call.directory, call.timeout);
     if (!cluster.ok()) {
         auto processes = LocalCluster::of_processes(call.directory, call.timeout);
@@ -460,17 +479,23 @@ Result<int> run_verb(const Program& program, const Arguments& arguments, std::st
     Result<ClusterCall> call = read_cluster_call(arguments);
     if (!call.ok()) return call.error();
     call.value().json = json;
-    const bool is_new = !std::filesystem::exists(LocalCluster::file_in(call.value().directory));
-    const Result<LocalCluster> cluster = find_cluster(program, *verb, call.value(), arguments);
-    const bool made_on_hosts = is_new && verb->run == start && option::kHosts.in(arguments);
-    if (!cluster.ok() && made_on_hosts) return not_done(program, cluster.error());
+    if (auto problem = refuse_foreign_folder(call.value().directory))
+        return not_done(program, *problem);
+    const bool is_new = verb->run == start &&
+                        !std::filesystem::exists(LocalCluster::file_in(call.value().directory));
+    const Result<Deployment> planned = is_new ? plan_cluster(call.value()) : Deployment();
+    if (!planned.ok()) return planned.error();
+    Result<LocalCluster> cluster = is_new ? create_cluster(call.value(), planned.value())
+                                          : find_cluster(program, *verb, call.value(), arguments);
+    if (!cluster.ok() && is_new) return not_done(program, cluster.error());
     if (!cluster.ok()) return cluster.error();
+    if (option::kInsecure.in(arguments)) cluster.value().pass_on_insecure();
     for (const std::string& notice : cluster.value().deployment().notices) {
         program.err << notice << "\n";
     }
     if (verb->run != partition) {
         const auto wrong = read_servers(cluster.value(), *verb, &call.value());
-        if (wrong && is_new && verb->run == start) cluster.value().undo_creation();
+        if (wrong && is_new) cluster.value().undo_creation();
         if (wrong) return *wrong;
         for (std::size_t i = 0; i < call.value().words.size(); ++i) {
             if (call.value().words[i] != "leader") continue;
@@ -480,7 +505,7 @@ Result<int> run_verb(const Program& program, const Arguments& arguments, std::st
     }
     const std::string note = restore_note(call.value());
     std::error_code ignored;
-    if (is_new && verb->run == start) std::filesystem::remove(note, ignored);
+    if (is_new) std::filesystem::remove(note, ignored);
     if (is_new && !call.value().restore.empty()) {
         if (const auto problem = replace_durably({note}, call.value().restore + "\n")) {
             cluster.value().undo_creation();
@@ -535,8 +560,9 @@ examples:
 )"),
     row::more(),
     row::text("\nmore verbs:\n"),
-    row::verb({"reload"}, "",
-              "make servers reread the cluster file (SIGHUP), for new servers and new addresses"),
+    row::verb(
+        {"reload"}, "",
+        "make servers reread the cluster file (SIGHUP), for new servers, addresses and users"),
     row::verb({"remove"}, "", "remove the files of a stopped cluster from its hosts"),
     row::verb({"find"}, "", "list the clusters that are announced on the local network"),
     row::verb({"find"}, "NAME", "print the file of this cluster, with the servers' addresses"),
@@ -559,8 +585,9 @@ examples:
                             .max = UINT16_MAX - LocalCluster::kHttpPortsAfter - kLocalServersMax}),
     row::option(option::kTls, "DIR",
                 "for a new cluster: use mutual TLS 1.3 with the certificates in DIR "
-                "(tools/test-ca): server-1, server-2, ..., and client for these commands. Without "
-                "it, every local user has full access"),
+                "(tools/test-ca): server-1, server-2, ..., and client for these commands"),
+    row::option(option::kInsecure, "",
+                "pass this option to the servers that start now (see 'wavetank serve --help=all')"),
     row::option(option::kAnnounce, "NAME",
                 "for a new cluster: announce it under this name, so that clients find it with "
                 "'--cluster find:NAME' (`announce` in its file)"),

@@ -117,8 +117,9 @@ void show_cuts(const Program& program, const LocalCluster& cluster) {
 }
 
 int run_relay(const Program& program, const ClusterCall&, const LocalCluster& cluster) {
-    const Result<Relay::Setup> setup = cluster.relay_setup();
+    Result<Relay::Setup> setup = cluster.relay_setup();
     if (!setup.ok()) return not_done(program, setup.error());
+    setup.value().log = [&](const std::string& line) { program.err << line << std::endl; };
     const Result<std::unique_ptr<Relay>> relay = Relay::make(setup.value());
     if (!relay.ok()) return not_done(program, relay.error());
     relay.value()->run();

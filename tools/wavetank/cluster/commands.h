@@ -11,6 +11,8 @@
 
 namespace wavetank {
 
+class LocalUsers;
+
 struct Deployment;
 
 extern const CommandTable kServeCommand;    // runs one server of a real cluster
@@ -38,6 +40,8 @@ Result<int> serve_with(const Program& program, const Arguments& arguments,
 struct Beside {
     std::shared_ptr<void> running;
     MembersGuard guard;  // may be empty
+    std::shared_ptr<LocalUsers> users =
+        {};  // of its port, if it has one; follows the cluster's file
 };
 using StartGuarded = std::function<Result<Beside>(const Deployment&, const OperatorLog& log)>;
 Result<int> serve_with_guard(const Program& program, const Arguments& arguments,

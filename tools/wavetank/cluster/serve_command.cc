@@ -147,6 +147,7 @@ int serve(const Program& program, const ServeRequest& request, const StartGuarde
         return kExitUsage;
     }
     Service& service = *opened.value();
+    if (beside.value().users) service.admit_users_at(beside.value().users);
     if (const auto problem = service.load(beside.value().guard)) {
         write_before_exit(program.err, "wavetank serve: " + problem->message + "\n");
         return kExitFailed;
@@ -222,13 +223,14 @@ example:
     row::option(option::kListen, "ADDRESS[:PORT]",
                 "where to listen, if other servers use another address to reach this one: in a "
                 "container, or behind NAT (\"0.0.0.0\", \"10.0.0.5:7001\", \"[::]\")"),
-    row::option(option::kHttpListen, "ADDRESS[:PORT]", "the same for HTTP; default: as --listen"),
+    row::option(option::kHttpListen, "ADDRESS[:PORT]",
+                "the same for HTTP; default: as --listen, but 127.0.0.1 with TLS"),
     row::option(
         option::kClockError, "TIME",
         "the maximum error of the system's clock, such as 2ms. Without it there are no leases"),
     row::option(option::kInsecure, "",
-                "without TLS: listen on addresses that other machines can reach, even though this "
-                "gives them full access. With TLS: do so for HTTP"),
+                "allow ports without TLS on addresses that other machines can reach; everybody who "
+                "reaches such a port has full access"),
     row::option(option::kAdopt, "",
                 "once, after the application was renamed: use the data even though it has the old "
                 "name. A copy of the old data stays in DIR/before-adopt"),
@@ -260,15 +262,18 @@ Joining by discovery:
   address than that of --listen, add --advertise HOST[:PORT].
 
 Recording:
-  Each start adds a file to the --record folder. It contains user data, so
-  only its owner can read it. At the limit, or if the disk is full, the
-  recording ends and the server continues. Record all servers from their first
-  start: only then can a replay use all of its oracles.
+  Each start adds a file to the --record folder. At the limit, or if the disk
+  is full, the recording ends and the server continues. Record all servers from
+  their first start: only then can a replay use all of its oracles.
 
 Stopping and reloading:
   On SIGTERM or SIGINT, a leader transfers its leadership, and accepted writes
   reach the disk. A second signal stops the server at once. On SIGHUP it reads
-  FILE again, for new servers and new addresses.
+  FILE again, for new servers, addresses and users.
+
+Access:
+  A loopback port without TLS admits this user, root, and those that FILE names
+  with allow_user: "NAME" or allow_group: "NAME".
 
 TLS:
   DIR has ca.pem, server-N.pem and server-N.key (tools/test-ca makes them). The
@@ -277,7 +282,7 @@ TLS:
 
 HTTP:
   If the server has an http_port in FILE, it also answers HTTP, for curl. This
-  connection is not encrypted. With TLS, HTTP is only answered on the loopback
+  connection is not encrypted. With TLS, HTTP is answered on the loopback
   interface, by a client with the certificate gateway.pem and gateway.key.
 
 exit code: 0 stopped by a signal, 1 it cannot continue (the disk is full, failed

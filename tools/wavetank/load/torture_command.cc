@@ -162,7 +162,7 @@ replays the servers' recordings and checks them against the safety rules.
                 NumberRange{.min = 1, .max = UINT16_MAX - 99}),
     row::option(option::kNamespaces, "",
                 "give servers their own network namespaces, and cut real links; needs root and a "
-                "new DIR. The namespaces end with the test"),
+                "new DIR. The servers use TLS, and the namespaces end with the test"),
     row::text(R"(
 example:
   wavetank torture --dir /tmp/tortured --duration 30m --seed 7

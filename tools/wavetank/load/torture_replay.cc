@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "core/process/private_files.h"
 #include "reports/causes.h"
 #include "reports/checks.h"
 #include "reports/recorded_session.h"
@@ -28,7 +29,7 @@ Result<std::string> move_recordings(const LocalCluster& cluster) {
     for (uint64_t number = 1; folder.empty() || std::filesystem::exists(folder, error); ++number) {
         folder = fmt::format("{}/recording-{}", cluster.directory(), number);
     }
-    std::filesystem::create_directory(folder, error);
+    if (!create_private_folder(folder)) error.assign(errno, std::generic_category());
     for (const ServerId id : cluster.servers()) {
         if (error || !has_recording(cluster, id)) continue;
         std::filesystem::rename(cluster.recording_of(id), fmt::format("{}/{}", folder, id.value()),

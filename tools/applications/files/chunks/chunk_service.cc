@@ -39,7 +39,9 @@ class ChunkService {
           setup_(setup),
           store_(setup.folder),
           listener_(loop.io(), setup.listener,
-                    {.log = setup.log, .connections_max = descriptor_budget().application}) {}
+                    {.log = setup.log,
+                     .connections_max = descriptor_budget().application,
+                     .demands_certificate = setup.credentials != nullptr}) {}
 
     // Answers one connection after the other. Suspends.
     void serve(ClientLoop::Lane& lane);

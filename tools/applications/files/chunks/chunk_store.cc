@@ -9,6 +9,7 @@
 
 #include "core/base/format_version.h"
 #include "core/process/durable_file.h"
+#include "core/process/private_files.h"
 #include "tools/applications/files/chunks/chunk.h"
 
 namespace wavetank {
@@ -49,9 +50,8 @@ bool ChunkStore::has(const std::string& chunk) const {
 
 std::optional<Error> ChunkStore::put(const std::string& chunk, std::string_view bytes) {
     if (has(chunk)) return std::nullopt;  // another client was faster
-    std::error_code ignored;              // then the file cannot be created
     // Not those above it: they may have another name for a moment.
-    std::filesystem::create_directory(folder_, ignored);
+    create_private_folder(folder_);  // if this fails, the file cannot be created
     const std::string draft = fmt::format("{}.{}", path(chunk), ++drafts_);
     std::optional<Error> error = replace_durably({.path = path(chunk), .draft = draft}, bytes);
     if (error) remove(chunk);  // it may have its name, which is not durable

@@ -22,6 +22,8 @@ class Port {
     static Result<Port> passed();
 
     const std::string& name() const { return name_; }
+    // Who may use it, if it is a loopback port.
+    const std::shared_ptr<LocalUsers>& users() const { return users_; }
     // Asio's classes for TCP work with any stream socket while nobody asks for its addresses.
     tcp::acceptor accept_in(asio::io_context& io) const;
 
@@ -30,6 +32,7 @@ class Port {
     std::string name_;
     Listener listener_;  // either this or the handle
     std::shared_ptr<Handle> handle_;
+    std::shared_ptr<LocalUsers> users_ = std::make_shared<LocalUsers>();
 };
 
 }  // namespace wavetank::beanstalk

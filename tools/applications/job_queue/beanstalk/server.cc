@@ -33,10 +33,12 @@ class Server {
     Server(ClientLoop& loop, const beanstalk::Port& port, const beanstalk::Settings& settings,
            const OperatorLog& log)
         : loop_(loop),
-          listener_(loop.io(), port.accept_in(loop.io()),
-                    {.add_lane = [this] { return add_lane(); },
-                     .log = log,
-                     .unheard_max = std::max(settings.clients_max, kUnheardMin)}),
+          listener_(
+              loop.io(), port.accept_in(loop.io()), port.users(),
+              {.add_lane = [this] { return add_lane(); },
+               .log = log,
+               .unheard_max = std::max(settings.clients_max, kUnheardMin),
+               .refusal = [](const std::string& why) { return "NOT_ADMITTED " + why + "\r\n"; }}),
           timer_(loop.io()),
           signals_(loop.io(), SIGINT, SIGTERM),
           drain_signal_(loop.io(), SIGUSR1) {

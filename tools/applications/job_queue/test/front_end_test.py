@@ -126,6 +126,10 @@ class FrontEndTest(WithCluster):
         if os.geteuid() != 0:
             self.assertIn("root", self.refusal("--port", "0", "--user", "root"))
             return
+        file = pathlib.Path(self.command[-1])
+        file.write_text(file.read_text() + 'allow_user: "nobody"\n')
+        subprocess.run([self.program, "cluster", "reload", "--dir", file.parent], check=True)
+        wait_until(lambda: "other local users" in file.with_name("1.log").read_text())
         process = self.front_end("--port", "0", "--user", "nobody")
         status = pathlib.Path(f"/proc/{process.pid}/status").read_text()
         nobody = pwd.getpwnam("nobody")

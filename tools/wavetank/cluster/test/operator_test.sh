@@ -487,7 +487,7 @@ END
 
 local_cluster() {
     fill 0
-    ends 64 cluster start --dir disk/c --servers 1
+    ends 1 cluster start --dir disk/c --servers 1
     rm disk/ballast
     ends 0 cluster start --dir disk/c --servers 1 --timeout 60s
     cp "$program" copy
