@@ -14,8 +14,8 @@ Continuity compare_logs(const LogBase& earlier, const LogBase& later, const Serv
     if (later.index < earlier.index || later.term < earlier.term) return Continuity::Differs;
     if (later.index == earlier.index) return by_chain(later.chain);
     for (const ServerHistory& server : servers) {
-        if (server.chains && server.chains->earlier != 0 && server.chains->later == later.chain)
-            return by_chain(server.chains->earlier);
+        if (server.chains.earlier != 0 && server.chains.later == later.chain)
+            return by_chain(server.chains.earlier);
     }
     return Continuity::Unknown;
 }
@@ -42,11 +42,11 @@ bool was_reset(const Origin& backup, Term term, const Servers& servers) {
         for (const uint64_t start : backup.starts)
             should_remember |= ((start ^ server.starts.front()) & Origin::kFolderBits) == 0;
         should_remember |= leads_term(server, term);
-        if (!server.chains || server.chains->founders == 0) continue;
+        if (server.chains.founders == 0) continue;
         // Most founders may have missed a backup from the memory of a minority.
-        if (backup.starts.size() * 2 <= server.chains->founders) continue;
+        if (backup.starts.size() * 2 <= server.chains.founders) continue;
         const std::size_t voters = server.folder.status.configuration.voters().size();
-        should_remember |= ++founders * 2 > std::max<std::size_t>(server.chains->founders, voters);
+        should_remember |= ++founders * 2 > std::max<std::size_t>(server.chains.founders, voters);
     }
     return should_remember;
 }
@@ -68,13 +68,7 @@ Continuity continuity_of(const Backup& earlier, const Backup& later, const Serve
         return origin.has_uncommitted && later.state.last.term > last.term ? Continuity::Unknown
                                                                            : logs;
     }
-    // Release 0.4.0 tells no chains. But a leader only appends to its log (paper, figure 3).
-    const bool has_same_leader = std::ranges::any_of(servers, [&](const ServerHistory& server) {
-        return !server.chains && leads_term(server, last.term) &&
-               std::ranges::count(origin.starts, server.starts.front()) > 0;
-    });
-    return has_same_leader && later.state.last.term == last.term ? Continuity::Continues
-                                                                 : Continuity::Unknown;
+    return Continuity::Unknown;
 }
 
 }  // namespace wavetank

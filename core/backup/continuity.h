@@ -12,8 +12,8 @@ namespace wavetank {
 // What a server says after the new state was downloaded.
 struct ServerHistory {
     FolderReply folder;
-    std::vector<uint64_t> starts = {};       // of the folder's origin
-    std::optional<ChainsReply> chains = {};  // at the last entries of the two backups
+    std::vector<uint64_t> starts = {};  // of the folder's origin
+    ChainsReply chains = {};            // at the last entries of the two backups
 };
 
 enum class Continuity : uint8_t { Continues, Differs, Unknown };

@@ -9,7 +9,6 @@
 #include <tuple>
 
 #include "core/base/check.h"
-#include "core/tcp/greetings.h"
 #include "core/tcp/roster/roster_messages.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/frame.h"
@@ -197,7 +196,6 @@ std::optional<Error> Acceptor::take(Incoming& incoming, const Frame& frame) {
     if (frame.kind == FrameKind::ServerMessage && server) {
         Result<Message> message = decode_message(frame.buffer, frame.body);
         if (!message.ok()) return message.error();
-        if (is_greeting(message.value())) incoming.connection->note_greeting();
         user_.on_message(server, std::move(message.value()));
         return std::nullopt;
     }

@@ -63,9 +63,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::size_t held() const { return reader_.pending() + unsent(); }
     // The kernel's buffer was full at the last flush; on_room will be called.
     bool stuck() const { return stuck_; }
-    // Whether the other side has sent a greeting (greetings.h).
-    bool greeted() const { return greeted_; }
-    void note_greeting() { greeted_ = true; }
     void delay_acknowledgements() { stream_.delay_acknowledgements(); }
     void flush();
     // Ends the connection without an event, if it has not ended. The kernel is given as much of
@@ -87,7 +84,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::string out_;
     std::size_t sent_ = 0;  // bytes of `out_` that are sent
     bool stuck_ = false;
-    bool greeted_ = false;
     bool understood_ = false;  // a frame has been received
 };
 

@@ -5,7 +5,7 @@
 namespace wavetank {
 namespace {
 
-// The index of a greeting that follows the traits. Releases up to 0.3.0 send 1.
+// The index of a greeting that follows the traits.
 constexpr LogIndex kAfterTraits(2);
 
 }  // namespace
@@ -48,8 +48,7 @@ bool Greetings::admit(ServerId from, const Message& message) {
     if (!is_greeting(message)) return !foreign_.contains(from);
     if (claim_in(from, message)) return false;
     const auto& greeting = std::get<ForwardProposalReply>(message);
-    // What an earlier release does not tell is taken to fit.
-    ApplicationTraits theirs = greeting.index == kAfterTraits ? theirs_[from] : traits_;
+    ApplicationTraits theirs = theirs_[from];
     theirs.chosen_name = greeting.context;
     if (is_same_application(traits_, theirs)) {
         foreign_.erase(from);

@@ -1,14 +1,6 @@
-// The first message on each connection between servers is a greeting. It has two purposes:
-//
-// - It has a digest of the application's name. Servers of different applications must not replicate
-//   each other's data.
-// - It shows that the sender knows the fields that messages have gained since release b4c874ca.
-// That
-//   release refuses them, so it gets messages without them.
-//
-// For that release, a greeting is the reply to a request that it has not made, which it ignores.
-// The same holds for the message before it, which has the traits of an application that may have no
-// name.
+// The first messages on each connection between servers are a greeting: the traits of the
+// application, and then a digest of its name. Servers of different applications must not replicate
+// each other's data. Both have the form of replies in term 0, which Raft never sends.
 #pragma once
 
 #include <map>
@@ -32,7 +24,7 @@ class Greetings {
     Greetings(const Machine& machine, OperatorLog log);
 
     std::vector<Message> ours() const;
-    // A greeting that also says that we lead. Release 0.2.0 takes it for a usual one.
+    // A greeting that also says that we lead.
     Message with(const LeaderClaim& claim) const;
     // False for a greeting, and for all messages of a server of another application.
     bool admit(ServerId from, const Message& message);

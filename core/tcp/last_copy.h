@@ -11,10 +11,6 @@
 
 namespace wavetank {
 
-// Part of the reason with which such a server refuses its status. Clients of release 0.4.0 look
-// for these words; later ones look at the reply's status.
-inline constexpr std::string_view kHasLostDisk = "has lost its disk";
-
 class LastCopy {
  public:
     // `replica` must outlive this object, and gets no inputs meanwhile.

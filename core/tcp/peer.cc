@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "core/base/check.h"
-#include "core/tcp/greetings.h"
 #include "core/wire/raft_codec.h"
 
 namespace wavetank {
@@ -41,9 +40,8 @@ void Peer::flush(Connection* theirs, quick::EncodedRanges* last) {
     connect();
     Connection* connection = dialer_.open() ? &dialer_.connection() : theirs;
     if (connection == nullptr) return;
-    const bool greeted = connection->greeted() || (theirs != nullptr && theirs->greeted());
     while (!queue_.empty() && !connection->stuck() && connection->unsent() == 0) {
-        queue_.pop_into(connection->out(), kBytesAtOnce, greeted, last);
+        queue_.pop_into(connection->out(), kBytesAtOnce, last);
         connection->flush();
         tell_too_large(queue_.take_complaint());
     }
@@ -71,7 +69,6 @@ std::optional<Error> Peer::on_frame(const Frame& frame) {
     }
     Result<Message> message = decode_message(frame.buffer, frame.body);
     if (!message.ok()) return message.error();
-    if (is_greeting(message.value())) dialer_.connection().note_greeting();
     on_message_(std::move(message.value()));
     return std::nullopt;
 }

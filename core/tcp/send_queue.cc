@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "core/wire/frame.h"
-#include "core/wire/newer_fields.h"
 
 namespace wavetank {
 namespace {
@@ -66,11 +65,9 @@ void SendQueue::clear() {
     payload_bytes_ = 0;
 }
 
-void SendQueue::pop_into(std::string& out, std::size_t bytes_wanted, bool greeted,
-                         quick::EncodedRanges* last) {
+void SendQueue::pop_into(std::string& out, std::size_t bytes_wanted, quick::EncodedRanges* last) {
     while (!messages_.empty() && out.size() < bytes_wanted) {
-        Message& message = messages_.front().message;
-        if (!greeted) clear_newer_fields(message);
+        const Message& message = messages_.front().message;
         if (const auto size = append_frame(message, out, last); !size.ok()) {
             ++dropped_;
             complaint_ = fmt::format("{} is too large: {}. Lower {}", name_of(message),

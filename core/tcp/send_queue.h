@@ -35,10 +35,8 @@ class SendQueue {
     void clear();
 
     // Appends frames with the oldest messages to `out`, until it has `bytes_wanted` bytes or the
-    // queue is empty. A message that is too large for a frame is dropped. For `greeted`, see
-    // greetings.h.
-    void pop_into(std::string& out, std::size_t bytes_wanted, bool greeted = true,
-                  quick::EncodedRanges* last = nullptr);
+    // queue is empty. A message that is too large for a frame is dropped.
+    void pop_into(std::string& out, std::size_t bytes_wanted, quick::EncodedRanges* last = nullptr);
     // Describes the last message that was too large: its size, the limit, and the option that
     // determines the size. Empty if there was none since the last call. Raft sends such a message
     // again, and it is dropped again.

@@ -383,9 +383,10 @@ void RealServer::keep_last_copy() {
 
 void RealServer::refuse_as_last_copy(const Error& why) {
     const std::string words = fmt::format(
-        "server {} {}, and acknowledges nothing: {}. If the others have no leader, run `backup` "
+        "server {} has lost its disk, and acknowledges nothing: {}. If the others have no leader, "
+        "run `backup` "
         "before you stop it (docs/data.md, \"Lost files\")",
-        id_.value(), kHasLostDisk, why.message);
+        id_.value(), why.message);
     if (!last_copy_) last_copy_ = std::make_unique<LastCopy>(*recorded_, "");
     if (last_copy_->set_reason(words)) log_("ERROR: " + words);
 }

@@ -1,4 +1,4 @@
-// The cases that real servers of this release do not show: earlier releases, and strangers.
+// The cases that real servers do not show: backups of earlier releases, and strangers.
 #include "core/backup/continuity.h"
 
 #include <gtest/gtest.h>
@@ -30,11 +30,10 @@ TEST_F(ContinuityTest, OnlyALogWithBothEntriesIsAProof) {
     EXPECT_EQ(continuity_of(earlier_, later_, {}), Continuity::Unknown);
 }
 
-TEST_F(ContinuityTest, AServerWithoutChainsMustHaveLedAllTheTime) {
+TEST_F(ContinuityTest, TheLeaderOfTheTermMustRememberTheBackup) {
     server_.folder.status.term = Term(2);
     EXPECT_EQ(verdict(), Continuity::Unknown);
     server_.folder.status.role = Role::Leader;
-    EXPECT_EQ(verdict(), Continuity::Continues);
     server_.starts = {kOtherStart, kStart};
     EXPECT_EQ(verdict(), Continuity::Unknown);
     server_.starts = {kOtherStart};

@@ -51,12 +51,10 @@ Folders folders_of(const Deployed& cluster, const ChainsRequest& wanted) {
             const auto folder = reply ? decode_folder_reply(reply->body) : std::nullopt;
             if (!folder) return;
             const auto chains = session.administer(RequestKind::ReadSnapshot, encode(wanted));
-            ServerHistory server{*folder};
-            // Only an earlier release refuses.
-            if (!chains || chains->status != ReplyStatus::Refused)
-                server.chains =
-                    decode_chains_reply(chains ? chains->body : "").value_or(ChainsReply());
-            folders.push_back(std::move(server));
+            folders.push_back(
+                {.folder = *folder,
+                 .chains =
+                     decode_chains_reply(chains ? chains->body : "").value_or(ChainsReply())});
         });
     return folders;
 }

@@ -24,22 +24,6 @@ Result<ClientLoop::Setup> caller_of(const Deployment& deployment, ServerId self)
     return client_setup({deployment, std::move(credentials.value())}, [](const std::string&) {});
 }
 
-// An error if a member could not learn our address. Without TLS an old server replies with its
-// plain status. With TLS it accepts the certificate, and then closes the connection.
-std::optional<Error> check_releases(const RosterAnswers& answers) {
-    const RosterReply* leader = leader_in(answers);
-    for (const auto& [id, answer] : answers) {
-        const bool closes = answer.status == ReplyStatus::Unknown;
-        if (answer.roster || (answer.status != ReplyStatus::Ok && !closes)) continue;
-        if (leader != nullptr && !leader->status.configuration.contains(id)) continue;
-        return Error{fmt::format(
-            "server {} {} an older release, such as 0.1.0-2, which does not support joining by "
-            "discovery; upgrade it, or add this server to the cluster's files (docs/real-hosts.md)",
-            id.value(), closes ? "closes the connection; it probably runs" : "runs")};
-    }
-    return std::nullopt;
-}
-
 // What the leader knows. Other servers may name servers that the caller does not know yet.
 Result<RosterReply> ask_leader(ClientLoop::Setup caller) {
     std::string complaints;
@@ -47,7 +31,6 @@ Result<RosterReply> ask_leader(ClientLoop::Setup caller) {
     for (const Deadline deadline(kJoinPatience);; std::this_thread::sleep_for(kJoinPause)) {
         complaints.clear();
         const RosterAnswers answers = ask_servers(caller, {}, kAnswerPatience);
-        if (auto problem = check_releases(answers)) return *std::move(problem);
         if (const RosterReply* leader = leader_in(answers)) return *leader;
         if (deadline.passed()) return Error{"no leader of the cluster answers" + complaints};
         for (const auto& [asked, answer] : answers) {

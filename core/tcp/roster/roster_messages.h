@@ -1,7 +1,6 @@
 // The requests by which a server joins a cluster, and by which others learn where it is.
 //
-// They are status requests with a body. A server of the release b4c874ca ignores the body and
-// replies with its plain status, whereas a new kind of request would end the connection.
+// They are status requests with a body.
 //
 // Formats (core/base/bytes.h); an address is its text, "host:port":
 //   request  u64 kMagic, u8 kind, u32 server, bytes address (empty for Describe)

@@ -1,4 +1,4 @@
-// Servers of other applications, and of earlier releases.
+// Servers of other applications.
 #include "core/tcp/greetings.h"
 
 #include <gtest/gtest.h>
@@ -7,7 +7,6 @@
 
 #include "core/application/application.h"
 #include "core/applications/key_value/kv.h"
-#include "core/tcp/send_queue.h"
 
 namespace wavetank {
 namespace {
@@ -41,32 +40,6 @@ TEST(Greetings, AServerOfAnotherApplicationIsIgnoredUntilItIsReplaced) {
     EXPECT_TRUE(ours.admit(ServerId(3), PreVote{}));
     EXPECT_EQ(lines.size(), 1U);
     EXPECT_TRUE(admits_after(ours, Greetings(*make_machine<MoreNotes>(), log).ours()));
-}
-
-TEST(Greetings, AnEarlierReleaseIsJudgedByItsName) {
-    const auto old = [](const char* name) {
-        return std::vector<Message>{
-            ForwardProposalReply{Term(), digest_of_name(name), true, LogIndex(1)}};
-    };
-    Greetings notes(*make_machine<MoreNotes>(), [](const std::string&) {});
-    Greetings store(KvMachine(), [](const std::string&) {});
-    for (const std::string name : {"", "Notes", "wavetank"}) {
-        EXPECT_EQ(admits_after(notes, old(name.c_str())), name != "wavetank");
-        EXPECT_EQ(admits_after(store, old(name.c_str())), name == "wavetank");
-    }
-}
-
-TEST(Greetings, NewerFieldsGoOnlyToServersThatHaveGreeted) {
-    const auto sent = [](Instant time, bool longer_log, bool greeted) {
-        SendQueue queue{SendQueue::Limits{}};
-        queue.push(AppendEntries{.term = Term(1), .time = time});
-        queue.push(PreVoteReply{.term = Term(1), .longer_log = longer_log});
-        std::string out;
-        queue.pop_into(out, SIZE_MAX, greeted);
-        return out;
-    };
-    EXPECT_EQ(sent(Instant{5}, true, false), sent(Instant{}, false, true));
-    EXPECT_NE(sent(Instant{5}, true, true), sent(Instant{}, false, true));
 }
 
 }  // namespace
