@@ -36,7 +36,7 @@ class NumberQuestion {
         if (!frame.ok()) return;
         if (!frame.value()) return read();
         const std::string_view handshake = frame.value()->bytes();
-        if (handshake.size() > kNumberAt && !refusal_in(handshake))
+        if (handshake.size() > kNumberAt && !reason_of_refusal_frame(handshake))
             number_ = Decoder(handshake.substr(kNumberAt)).u64();
     }
 

@@ -125,7 +125,7 @@ void Dialer::connected(tcp::socket socket) {
 
 std::optional<Error> Dialer::on_frame(const Frame& frame) {
     if (frame.kind != FrameKind::Handshake) return user_.on_frame(frame);
-    if (const std::optional<std::string> why = refusal_in(frame.bytes())) {
+    if (const std::optional<std::string> why = reason_of_refusal_frame(frame.bytes())) {
         failed(*why, Problem::Refusal);
         return std::nullopt;
     }

@@ -60,7 +60,7 @@ std::string refusal_frame(const std::string& why) {
     return out;
 }
 
-std::optional<std::string> refusal_in(std::string_view body) {
+std::optional<std::string> reason_of_refusal_frame(std::string_view body) {
     if (!body.starts_with(kRefused)) return std::nullopt;
     return printable(body.substr(kRefused.size()));
 }

@@ -11,6 +11,6 @@ namespace wavetank {
 // The whole frame. A reason that is too long for it is cut.
 std::string refusal_frame(const std::string& why);
 // The reason, if this body of a Handshake frame is a refusal.
-std::optional<std::string> refusal_in(std::string_view body);
+std::optional<std::string> reason_of_refusal_frame(std::string_view body);
 
 }  // namespace wavetank
