@@ -123,8 +123,7 @@ Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
         if (attempt.problem) return *attempt.problem;
         if (download.done()) return std::move(download.state());
         if (download.next().kind != RequestKind::ReadSnapshot)
-            return no_answer(
-                "A backup needs a leader, and servers of a release that has this command");
+            return no_answer("A backup needs a leader");
         asked.push_back(attempt.server);
         bool has_survived = attempt.has_piece;
         ServerStatus next;  // the one that has applied most, so not one that still catches up
