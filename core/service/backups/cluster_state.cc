@@ -51,12 +51,10 @@ Folders folders_of(const Deployed& cluster, const ChainsRequest& wanted) {
             const auto folder = reply ? decode_folder_reply(reply->body) : std::nullopt;
             if (!folder) return;
             const auto chains = session.administer(RequestKind::ReadSnapshot, encode(wanted));
-            ServerHistory server{*folder};
-            // Only an earlier release refuses.
-            if (!chains || chains->status != ReplyStatus::Refused)
-                server.chains =
-                    decode_chains_reply(chains ? chains->body : "").value_or(ChainsReply());
-            folders.push_back(std::move(server));
+            folders.push_back(
+                {.folder = *folder,
+                 .chains =
+                     decode_chains_reply(chains ? chains->body : "").value_or(ChainsReply())});
         });
     return folders;
 }
@@ -125,8 +123,7 @@ Result<SavedState> download_state(const Deployed& cluster, Duration patience) {
         if (attempt.problem) return *attempt.problem;
         if (download.done()) return std::move(download.state());
         if (download.next().kind != RequestKind::ReadSnapshot)
-            return no_answer(
-                "A backup needs a leader, and servers of a release that has this command");
+            return no_answer("A backup needs a leader");
         asked.push_back(attempt.server);
         bool has_survived = attempt.has_piece;
         ServerStatus next;  // the one that has applied most, so not one that still catches up
