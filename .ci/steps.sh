@@ -79,7 +79,6 @@ step_sanitizers() {
     build/clang-asan/wavetank check scenarios/library >/dev/null
     build/clang-asan/wavetank run --swarm --seeds 1..300 --jobs "$(jobs_number)" --out "$logs/sanitizers"
 }
-step_asan-ubsan-io() { step_sanitizers; } # its name in earlier releases
 
 step_budget() { tools/budget; }
 step_mutants-quick() { tools/mutants --quick; }
@@ -130,9 +129,7 @@ step_torture() {
     fi
 }
 step_real-bugs() { bench/real-bugs; }
-step_rolling-upgrade() {
-    if is_long; then tools/releases/rolling-upgrade; else tools/releases/rolling-upgrade --newest; fi
-}
+step_rolling-upgrade() { tools/releases/rolling-upgrade; }
 
 # Without --long, these two and determinism use the build of the step sanitizers.
 step_clang() {

@@ -324,7 +324,7 @@ class Manual(InFolder):
     def page(self, code, block, *options):
         self.write("README.md", f"```console\n$ {block}\n```\n")
         return self.start(code, "tools/readme", "--file", "README.md", "--program", "/bin/sh",
-                          *options, PYTHONPATH=f"{HOME}/tools:{HOME}/tools/releases")
+                          *options, PYTHONPATH=f"{HOME}/tools")
 
     def test_exit_codes_are_compared(self):
         self.write("tools/readme", (HOME / "tools/readme").read_text())

@@ -17,7 +17,7 @@ jobs:
     env:
       CCACHE_DIR: /tmp/ccache
     steps:
-      # Without git, the checkout would have no history. The tests take earlier releases from it.
+      # Without git, the checkout would have no history. The linters compare with the last release.
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v7
         with:

@@ -12,7 +12,7 @@ TITLES = {
     "prediction": "Errors of the prediction",
     "simulator": "Speed of the simulator",
     "upstream": "Bugs of other Rafts caught",
-    "bugs": '<a id="known-bugs-caught"></a>Planted bugs caught',
+    "bugs": 'Planted bugs caught',
 }
 
 SIGNATURE = "<!-- Written by bench/figures. Changes by hand are lost. -->"

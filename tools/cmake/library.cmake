@@ -31,9 +31,6 @@ wavetank_publish(tools/wavetank/include/wavetank/application.h application.h)
 wavetank_publish(tools/wavetank/include/wavetank/election.h election.h)
 wavetank_publish(tools/wavetank/include/wavetank/server.h server.h)
 wavetank_publish(core/system/wavetank_system.h system.h)
-# Earlier releases had this header here.
-file(GENERATE OUTPUT ${WAVETANK_HEADERS}/wavetank/tools/wavetank/cluster/talk.h
-    CONTENT "#include \"wavetank/core/service/talk.h\"\n")
 
 # Finds the objects of `target` and of the layers that it uses, and the libraries outside the
 # project.

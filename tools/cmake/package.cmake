@@ -51,7 +51,7 @@ install(TARGETS wavetank_library EXPORT WavetankTargets
     ARCHIVE DESTINATION lib INCLUDES DESTINATION include)
 install(DIRECTORY ${WAVETANK_HEADERS}/ DESTINATION include)
 install(EXPORT WavetankTargets NAMESPACE Wavetank:: DESTINATION ${folder})
-# A program that was written for a release works with all later ones.
+# A project that asks for a release also accepts all later ones.
 write_basic_package_version_file(WavetankConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
 configure_file(tools/cmake/WavetankConfig.cmake.in ${staged}/WavetankConfig.cmake @ONLY)
 install(FILES ${staged}/WavetankConfig.cmake

@@ -11,8 +11,7 @@ set_tests_properties(reference PROPERTIES TIMEOUT 60)
 add_test(NAME manual_links COMMAND ${CMAKE_SOURCE_DIR}/tools/readme --links)
 add_test(NAME manual_links_self_test COMMAND ${CMAKE_SOURCE_DIR}/tools/manual/links_test.py)
 add_test(NAME manual_links_installed COMMAND ${CMAKE_SOURCE_DIR}/tools/manual/installed_test.py)
-set_tests_properties(manual_links manual_links_self_test manual_links_installed
-    PROPERTIES TIMEOUT 60 SKIP_RETURN_CODE 77)
+set_tests_properties(manual_links manual_links_self_test manual_links_installed PROPERTIES TIMEOUT 60)
 # The linters, and the scripts of CI.
 foreach(group Choice Cpp Python Go Rust TypeScript)
     add_test(NAME lint.${group} COMMAND python3 ${PROJECT_SOURCE_DIR}/tools/lint_rules/test/lint_test.py ${group})

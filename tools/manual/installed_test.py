@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Installs the manual alone, and checks its links and that it has kept the last release's pages."""
+"""Installs the manual alone, and checks its links."""
 
 import pathlib
 import shutil
@@ -10,10 +10,10 @@ import unittest
 
 sys.dont_write_bytecode = True
 TOOLS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:1] = [str(TOOLS), str(TOOLS / "releases")]
+ROOT = TOOLS.parent
+sys.path[:1] = [str(TOOLS)]
 
 from manual import links  # noqa: E402
-from promises.build import ROOT, extract, has_commit, releases, sources_of  # noqa: E402
 
 
 def install(sources, prefix):
@@ -40,19 +40,6 @@ class InstalledManual(unittest.TestCase):
         self.assertIn("docs/tutorial.md", pages(self.manual))
         self.assertEqual(list(links.broken_links(self.manual)), [])
 
-    def test_pages_of_the_last_release_are_still_installed(self):
-        release = releases()[-1]
-        if not has_commit(release.commit):
-            self.skipTest(f"git lacks {release.name}")
-        with sources_of(release.commit) as archive:
-            extract(archive, self.work / "sources")
-        old = pages(install(self.work / "sources", self.work / "old prefix"))
-        self.assertIn("docs/tutorial.md", old)
-        self.assertEqual(old - pages(self.manual), set())
-
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    for _, reason in result.skipped:
-        print(f"skipped: {reason}")
-    sys.exit(1 if not result.wasSuccessful() else 77 if result.skipped else 0)
+    unittest.main()

@@ -16,7 +16,6 @@ from collections.abc import Iterator
 INDEX = "docs/README.md"
 NOT_SOURCES = {"build", "out", "hunt"}  # at the top of the repository
 LINK = re.compile(r"\]\(\s*<?([^)\s>]+)|^ {0,3}\[[^\]]+\]:\s+<?([^\s>]+)")
-FORWARDING_WORDS_MAX = 100
 
 
 def documents(root: pathlib.Path) -> Iterator[pathlib.Path]:
@@ -63,14 +62,6 @@ def links(document: pathlib.Path, line: str) -> Iterator[tuple[str, pathlib.Path
             yield written, target, urllib.parse.unquote(url.fragment)
 
 
-def only_forwards(page: pathlib.Path) -> bool:
-    """True for a short page without code, of which each paragraph links to another file."""
-    text = page.read_text(encoding="utf-8")
-    paragraphs = re.split(r"\n\s*\n", re.sub(r"^#.*", "", text, flags=re.MULTILINE).strip())
-    return "```" not in text and len(text.split()) <= FORWARDING_WORDS_MAX and all(
-        any(target != page for _, target, _ in links(page, paragraph)) for paragraph in paragraphs)
-
-
 def broken_links(root: pathlib.Path) -> Iterator[str]:
     for document in documents(root):
         for number, line in prose(document):
@@ -87,7 +78,7 @@ def unlisted_pages(root: pathlib.Path) -> Iterator[str]:
     listed = {target for _, line in prose(index) if line.startswith("|")
               for _, target, _ in links(index, line)}
     for page in documents(root / "docs"):
-        if page != index and page not in listed and not only_forwards(page):
+        if page != index and page not in listed:
             yield f"{INDEX}: the table of pages lacks {page.relative_to(root)}"
 
 

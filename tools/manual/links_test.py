@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Tests tools/readme and its checks, on small manuals in a temporary folder."""
 
-import json
 import pathlib
 import shutil
 import subprocess
@@ -36,26 +35,13 @@ def write(root, files):
         (root / name).write_text(text)
 
 
-def commit(root, files):
-    """Returns the commit of a release with these files, and removes them again."""
-    write(root, files)
-    for words in ("init -q", "add .", "-c user.name=a -c user.email=a@b commit -qm release",
-                  "rev-parse HEAD"):
-        printed = subprocess.check_output(["git", *words.split()], cwd=root, text=True)
-    for name in files:
-        (root / name).unlink()
-    return printed.strip()
-
-
-def check(files, *options, released=None):
+def check(files, *options):
     """The exit code and the output of tools/readme in a repository with these files."""
     with tempfile.TemporaryDirectory() as folder:
         root = pathlib.Path(folder)
-        release = {"commit": commit(root, released) if released else "0", "date": "1"}
-        write(root, {**files, "tools/releases/0.4.0/release.json": json.dumps(release)})
+        write(root, files)
         shutil.copytree(TOOLS / "manual", root / "tools/manual")
         shutil.copy(TOOLS / "readme", root / "tools")
-        shutil.copytree(TOOLS / "releases/promises", root / "tools/releases/promises")
         done = subprocess.run(
             [sys.executable, root / "tools/readme", "--program", sys.executable, *options],
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
@@ -63,8 +49,8 @@ def check(files, *options, released=None):
 
 
 class ReadmeTest(unittest.TestCase):
-    def assert_fails(self, files, message, *options, released=None):
-        code, output = check(files, *options, released=released)
+    def assert_fails(self, files, message, *options):
+        code, output = check(files, *options)
         self.assertEqual(code, 1, output)
         self.assertIn(message, output)
 
@@ -91,26 +77,9 @@ class ReadmeTest(unittest.TestCase):
         self.assert_fails({"core/README.md": "[x](gone.md)\n"}, "core/README.md:1", "--links")
 
     def test_page_must_be_in_the_table(self):
-        for text in ["", "# B\n\nSee [a](a.md).\n\nText.\n", "[a](a.md)" + " word" * 100]:
+        for text in ["", "# B\n\nSee [a](a.md).\n"]:
             self.assert_fails({"docs/README.md": INDEX + "\n[b](b.md)\n", "docs/b.md": text},
                               "the table of pages lacks docs/b.md")
-
-    def test_page_that_forwards_needs_no_row(self):
-        self.assertEqual(check({"docs/b.md": "# B\n\nIt has moved\nto [a](a.md).\n"})[0], 0)
-
-    def test_links_of_a_release_must_lead_somewhere(self):
-        page = {"core/b.md": "## Old\n## Unlinked\n"}
-        for naming in {"README.md": "[x](core/b.md#old)"}, {"a.cc": '"see core/b.md#old, c.md"'}:
-            released = {**page, **naming}
-            self.assert_fails({}, "core/b.md: release 0.4.0 links to it", "--links",
-                              released=released)
-            self.assert_fails({"core/b.md": "## New\n"}, "links to #old", "--links",
-                              released=released)
-            for text in ["## Old\n", '<a id="old"></a>\n## New\n', "Now in [a](../docs/a.md)."]:
-                code, output = check({"core/b.md": text}, "--links", released=released)
-                self.assertEqual(code, 0, output)
-        self.assert_fails({}, "docs/b.png: release", "--links", released={"docs/b.png": ""})
-        self.assertIn("NOT RUN  the links of 0.4.0", check({}, "--links")[1])
 
     def test_commands_of_every_page_are_run(self):
         page = "```console\n$ echo new\nold\n```\n"

@@ -38,6 +38,6 @@ wavetank_build_for_short_tests(${PROJECT_SOURCE_DIR})
 wavetank_tests_below(${PROJECT_SOURCE_DIR} tests)
 include(short_forms.cmake)
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/tests.cmake
-    "set(tests ${tests} \${released_tests} released released_tests_NOT_BUILT)\nset(sanitizers ${WAVETANK_SANITIZE})\n")
+    "set(tests ${tests})\nset(sanitizers ${WAVETANK_SANITIZE})\n")
 set_property(DIRECTORY PROPERTY TEST_INCLUDE_FILES
     ${CMAKE_CURRENT_BINARY_DIR}/tests.cmake ${CMAKE_CURRENT_SOURCE_DIR}/long.cmake ${CMAKE_CURRENT_SOURCE_DIR}/needs.cmake)

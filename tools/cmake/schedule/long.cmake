@@ -17,7 +17,7 @@ list(APPEND long_tests
     install_prefix subdirectory "SystemTest.NewProjects.*" "kit_project_(rust|go)" go_installed_kit_repeats
     go_types_keep_their_sizes go_sockets_example http_behind_nginx kit_crate "kit_sockets_(cpp|rust)"
     "mit_labs_(years|habits|verdicts|mistakes).*" "(etcd|hashicorp|libraft|pysyncobj)_.*" compare_smoke
-    "released.*" "release_[^8].*" "release_82b04be_(scenarios|plans)")
+    release_manual "release_[^8].*_data")
 # Tests of the project's own scripts and benchmarks.
 list(APPEND long_tests
     "tidy_.*" "lint\\..*" "ci\\..*" build_setup manual_links_self_test mutants_story_rules figures_page
@@ -27,8 +27,8 @@ list(APPEND long_tests
 # that build many Rafts. With them, .ci/run would exceed its time on a slow machine.
 set(slow_tests
     swarm_coverage "(ProtoExamples|SickServers).*WithManySeeds.*" "mit_labs_(years|verdicts|mistakes)"
-    job_queue_scenarios "operator_files_.*" "between_backups_.*_log" "release_.*_(examples|plans)")
+    job_queue_scenarios "operator_files_.*" "between_backups_.*_log")
 
 # The targets that only long tests need, besides those in bench/.
 set(targets_of_long_tests
-    released_tests "(etcd|hashicorp|libraft|pysyncobj).*" maelstrom_java_system mit_labs_example_system)
+    "(etcd|hashicorp|libraft|pysyncobj).*" maelstrom_java_system mit_labs_example_system)

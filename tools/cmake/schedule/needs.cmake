@@ -9,11 +9,11 @@ set(waiting
     NetworkClustersTest OperationsTest OutageTest "Real(Chat|Cluster|Election|Files)Test" SqliteStorageTest
     TlsClusterTest WorkerPool
     bench_with_servers compare_smoke go_shows_what "job_queue_(beanstalk|front_end|side_by_side)" measure_real
-    operator_ output_json_of_servers readme_over_http real_runs recordings "release_(.*_(data|plans)|servers|shop)"
+    operator_ output_json_of_servers readme_over_http real_runs recordings "release_.*_data"
     stack_client between_backups mishap_)
 # These take longest. They begin early, so that no processor is idle at the end.
 set(early
-    real_runs "release_(.*_plans|.*_examples|interface|servers)" operator_bench bench_with_servers hosts_cluster
+    real_runs operator_bench bench_with_servers hosts_cluster
     job_queue_scenarios swarm_coverage "mit_labs_(years|verdicts|mistakes)" install_prefix http_behind_nginx
     "SystemTest.NewProjects" operator_files)
 
@@ -29,8 +29,8 @@ function(select result prefix suffix)
 endfunction()
 select(long "" "$" ${long_tests})
 select(slow "" "$" ${slow_tests})
-select(waiting "(released\\.)?" "" ${waiting})
-select(early "(released\\.)?" "" ${early})
+select(waiting "" "" ${waiting})
+select(early "" "" ${early})
 
 set_tests_properties(${long} PROPERTIES LABELS long)
 set_tests_properties(${slow} PROPERTIES LABELS slow)
@@ -47,9 +47,8 @@ foreach(test ${early})
     endif()
 endforeach()
 
-# These need over a fifth of the usual timeout, and splitting would not help: the first judges the sum of its
-# seeds, and the others would still run whole, as tests of the last release.
-select(undivided "(released\\.)?" "" swarm_coverage operator_files_ real_runs)
+# These need over a fifth of the usual timeout.
+select(undivided "" "" swarm_coverage operator_files_ real_runs)
 set_tests_properties(${undivided} PROPERTIES TIMEOUT 1500)
 
 # These make many simulated runs, which take about ten times as long under sanitizers.

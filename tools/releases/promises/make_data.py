@@ -48,12 +48,11 @@ class Values:
         need(status == 200, f"PUT {key!r}: {status} {body!r}")
         self.values[key] = value
 
-    def append(self, key: str, value: str, request_id: str = "") -> None:
+    def append(self, key: str, value: str, request_id: str) -> None:
         words = ["append", key, value]
-        self.servers.client(*(["--request-id", request_id] if request_id else []), *words)
+        self.servers.client("--request-id", request_id, *words)
         self.values[key.encode()] = (self.values.get(key.encode()) or b"") + value.encode()
-        if request_id:
-            self.request_ids[request_id] = words
+        self.request_ids[request_id] = words
 
     def expected(self, members: dict[int, str]) -> Expected:
         def text(data: bytes | None) -> str | None:
@@ -72,7 +71,6 @@ def start_new(servers: Servers, founders: int) -> None:
 def store_cluster(build: Build, folder: Path, kill: bool, more: str = "") -> Expected:
     """Snapshots, a log after them, open sessions, and other members than at the beginning."""
     roles = {1: "", 2: "", 3: "", 4: "SPARE", 5: "SPARE"}
-    has_ids = build.has_option("client", "--request-id")
     with Servers(folder, build.wavetank, cluster_text(roles, f"{more}\n{SNAPSHOTS}")) as servers:
         start_new(servers, founders=3)
         values = Values(servers)
@@ -81,14 +79,14 @@ def store_cluster(build: Build, folder: Path, kill: bool, more: str = "") -> Exp
         for n in range(50):
             values.put(b"key%d" % n, b"value %d " % n * (n + 1))
         servers.client("member", "add", 4)
-        servers.client("member", "add", 5, "--as", "learner")
-        values.append("first", "a", "in-snapshot" if has_ids else "")
+        servers.client("member", "add", 5, "--role", "learner")
+        values.append("first", "a", "in-snapshot")
         for n in range(30, 80):
             values.put(b"key%d" % n, b"second value %d" % n)
         servers.client("member", "remove", 1)
         servers.client("delete", "key7")
         values.values[b"key7"] = None
-        values.append("first", "b", "in-log" if has_ids else "")
+        values.append("first", "b", "in-log")
         servers.end(kill=kill)
     shutil.rmtree(folder / "1")
     return values.expected({2: "voter", 3: "voter", 4: "voter", 5: "learner"})
@@ -108,10 +106,9 @@ def store_application(program: Path, folder: Path) -> dict[str, str]:
 
 
 def store_bench(build: Build, file: Path) -> list[dict[str, str]]:
-    short = (["--duration", "200ms", "--warmup", "50ms"] if build.has_option("bench", "--duration")
-             else ["--messages", "50", "--warmup", "5"])
     run(build.wavetank, "bench", "cluster", "--servers", 1, "--payload", "4,200", "--concurrency",
-        2, "--repeats", 1, *short, "--out", file, cwd=file.parent)
+        2, "--repeats", 1, "--duration", "200ms", "--warmup-duration", "50ms", "--results", file,
+        cwd=file.parent)
     shown = run(build.wavetank, "bench", "show", file, "--format", "csv")
     return list(csv.DictReader(shown.splitlines()))
 
@@ -138,53 +135,8 @@ def make_data(build: Build, top: Path) -> Expected:
     run(build.wavetank, "run", "never.textproto", "--seed", 7, "--out", "failures", "--json",
         "session.json", code=1, cwd=top)
     expected["failure"] = {"folder": "failures/never-seed-7", "seed": 7, "oracle": "timeline"}
-    run(build.wavetank, "hunt", "never.textproto", "--for", "2s", "--jobs", 1, "--dir", "hunt",
+    run(build.wavetank, "hunt", "never.textproto", "--duration", "2s", "--jobs", 1, "--out", "hunt",
         code=1, cwd=top)
     expected["hunt"] = {"causes": 1}
     remove_traces_of_this_machine(build, top)
     return expected
-
-
-def make_witness_data(build: Build, top: Path) -> Expected:
-    """For a release with witnesses. The cluster `half` has too many for a conversion."""
-    clusters = {"witness": ({1: "", 2: "", 3: "WITNESS"}, SNAPSHOTS),
-                "witness_without_snapshot": ({1: "", 2: "", 3: "WITNESS"}, ""),
-                "one_voter_and_a_witness": ({1: "WITNESS", 2: ""}, SNAPSHOTS),
-                "half": ({1: "", 2: "", 3: "WITNESS", 4: "WITNESS"}, SNAPSHOTS)}
-    expected = {}
-    for name, (roles, more) in clusters.items():
-        with Servers(top / name, build.wavetank, cluster_text(roles, more)) as servers:
-            start_new(servers, founders=len(roles))
-            values = Values(servers)
-            for n in range(60):
-                values.put(b"key%d" % n, b"value %d" % n)
-            values.append("last", "acknowledged")
-        expected[name] = values.expected(dict.fromkeys(roles, "voter"))
-        expected[name]["witnesses"] = [server for server, role in roles.items() if role]
-    del expected["half"]
-    remove_traces_of_this_machine(build, top)
-    return {"clusters": expected}
-
-
-def make_limits_data(build: Build, top: Path) -> Expected:
-    """A snapshot of several pieces; and a command that the limits of sessions kept from running."""
-    roles, expected = {1: "", 2: "", 3: ""}, {}
-    with Servers(top / "large", build.wavetank, cluster_text(roles, SNAPSHOTS)) as servers:
-        start_new(servers, founders=3)
-        values = Values(servers)
-        for n in range(45):
-            values.put(b"key%d" % n, b"%d," % n * 700)
-        expected["large"] = values.expected(dict.fromkeys(roles, "voter"))
-    text = cluster_text(roles, "sessions { sessions_max: 1 }")
-    with Servers(top / "one_session", build.wavetank, text) as servers:
-        start_new(servers, founders=3)
-        values = Values(servers)
-        values.put(b"k", b"one")
-        values.append("other", "ends the session of the gateway")
-        refused = servers.ask(2, "PUT", "/v1/kv/k?expected=one", b"two")
-        done = servers.ask(2, "PUT", "/v1/kv/k?expected=one", b"three")
-        need(refused[0] != 200 and done[0] == 200, f"the gateway answers {refused} and {done}")
-        values.values[b"k"] = b"three"
-        expected["one_session"] = values.expected(dict.fromkeys(roles, "voter"))
-    remove_traces_of_this_machine(build, top)
-    return {"clusters": expected}

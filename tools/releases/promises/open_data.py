@@ -95,7 +95,7 @@ def open_failure(build: Build, top: Path, expected: Expected) -> None:
     record = json.loads((top / "again.json").read_text())["runs"][0]["record"]
     found = (int(record["seed"]), record["findings"][0]["oracle"])
     need(found == (expected["seed"], expected["oracle"]), f"seed and oracle are {found}")
-    for option, path in (("--record", folder), ("--compare-event-digests", "events.digests")):
+    for option, path in (("--compare", folder), ("--compare-event-digests", "events.digests")):
         done = attempt(build.wavetank, "replay", expected["seed"], folder / "scenario.textproto",
                        option, folder / path)
         need(done.returncode in (0, 1) and "the same run" in done.stdout,
@@ -104,14 +104,15 @@ def open_failure(build: Build, top: Path, expected: Expected) -> None:
 
 def open_hunt(build: Build, top: Path, expected: Expected) -> None:
     before = sorted((top / "hunt").glob("*.textproto"))
-    text = run(build.wavetank, "hunt", "never.textproto", "--for", "100ms", "--jobs", 1, "--dir",
-               "hunt", code=1, cwd=top)
+    text = run(build.wavetank, "hunt", "never.textproto", "--duration", "100ms", "--jobs", 1,
+               "--out", "hunt", code=1, cwd=top)
     need(f"{expected['causes']} cause" in text, text)
     need(before == sorted((top / "hunt").glob("*.textproto")), "the cause is taken for a new one")
 
 
 def data_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    parts = {name: pin for name, pin in release.pins().items() if name.endswith("data")}
+    parts = {path.stem: json.loads(path.read_text())
+             for path in sorted(release.folder.glob("*data.json"))}
     need(parts, "there is no data.json")
     for part, expected in parts.items():
         top = release.unpack(part, work / part)

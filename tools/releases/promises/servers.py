@@ -17,16 +17,15 @@ PORTS = iter(range(20000, 31000))
 CLAIMS = contextlib.ExitStack()  # until this process ends
 
 
-def free_port(offsets: tuple[int, ...] = (0,)) -> int:
-    """A port, and those so far above it, claimed as tools/cluster/ports.cc does it."""
+def free_port() -> int:
+    """It is claimed as tools/cluster/ports.cc does it."""
     for port in PORTS:
-        with contextlib.ExitStack() as claims, contextlib.suppress(OSError):
-            for each in (port + offset for offset in offsets):
-                name = f"\0wavetank-port-{each}".ljust(108, "\0")
-                claims.enter_context(socket.socket(socket.AF_UNIX)).bind(name)
-                with socket.socket() as probe:
-                    probe.bind(("127.0.0.1", each))
-            CLAIMS.push(claims.pop_all())
+        with contextlib.ExitStack() as claim, contextlib.suppress(OSError):
+            name = f"\0wavetank-port-{port}".ljust(108, "\0")
+            claim.enter_context(socket.socket(socket.AF_UNIX)).bind(name)
+            with socket.socket() as probe:
+                probe.bind(("127.0.0.1", port))
+            CLAIMS.push(claim.pop_all())
             return port
     raise OSError("no free port")
 
@@ -65,7 +64,7 @@ class Servers:
 
     def start(self, server: int, *flags: Word, program: Path | None = None) -> None:
         words = [program or self.program, "serve", "--id", server, "--cluster", self.file,
-                 "--data", self.folder / str(server), *flags]
+                 "--dir", self.folder / str(server), *flags]
         with self.log(server).open("a") as log:
             self.processes[server] = subprocess.Popen(list(map(str, words)), stdout=log, stderr=log)
 

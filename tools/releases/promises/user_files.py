@@ -1,178 +1,120 @@
-"""Files that users have written for a release: scenarios, cluster files, plans and programs."""
+"""Collects a release's manual for `last-manual`: its pages with commands, and its example files.
 
-import json
-import os
+The pages show few of the files in use. So further pages, in the folder `pinned`, get a command for
+each file, project and option. In them, `today` is a link to the sources under test.
+"""
+
+import re
 import shutil
-import signal
-import subprocess
-from collections.abc import Iterator
-from functools import partial
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from promises.build import Build, Release, attempt, need, releases, run
-from promises.open_data import Check
-from promises.servers import Servers, cluster_text
+from promises.build import Build, attempt, run
 
-KEPT = ("*.textproto", "tools/examples/jobs/*", "tools/applications/election/example.cc")
+WAVETANK = "build/release/wavetank"
+SYSTEMS = "scenarios/systems"
+ELECTION = "tools/applications/election"
+KEPT = ("scenarios/*.textproto", "tools/*.textproto", "bench/plans", "tools/examples/jobs",
+        "tools/test-ca", f"{ELECTION}/example.cc", f"{SYSTEMS}/student/raft.c",
+        f"{SYSTEMS}/threads/ra*", f"{SYSTEMS}/maelstrom/raft.py", f"{SYSTEMS}/mit_labs/example")
 SWARM_SEEDS = range(1, 21)
 PROJECT = """cmake_minimum_required(VERSION 3.16)
 project(example LANGUAGES CXX)
 find_package(Wavetank REQUIRED)
 add_executable(example example.cc)
-target_link_libraries(example Wavetank::application)
+target_link_libraries(example Wavetank::election)
 """
+LIBRARY = "-shared -fPIC -Ibuild/release/library/include -o raft.so"
+SWARM = f"{WAVETANK} run --swarm --system ./raft.so --seeds"
+IS_BUILT = "  # needs: test -e build/release/systems/"
+PROGRAMS = (
+    "make -s -C new/c test",
+    "make -s -C new/cpp test",
+    "make -s -C new/rust test  # needs: command -v rustc",
+    "make -s -C new/go test  # needs: command -v go",
+    f"make -s -C new/go test-goroutines{IS_BUILT}go_machine.so",
+    f"cc {LIBRARY} {SYSTEMS}/student/raft.c && {SWARM} 1..30",
+    f"c++ -std=c++20 -DRACE=None {LIBRARY} {SYSTEMS}/threads/ra*.cc && {SWARM} 1..5"
+    f"{IS_BUILT}libthreaded_raft.so",
+    f"today/{SYSTEMS}/maelstrom/build.sh raft.so {SYSTEMS}/maelstrom/raft.py && {SWARM} 1..2",
+    f"today/{SYSTEMS}/mit_labs/build.sh {SYSTEMS}/mit_labs/example raft.so && {SWARM} 1..2"
+    f"{IS_BUILT}mit_labs_example.so",
+    "cmake --install build/release --component library --prefix /tmp/library",
+    f"cmake -S {ELECTION} -B /tmp/example -DCMAKE_PREFIX_PATH=/tmp/library",
+    "cmake --build /tmp/example")
+
+
+def write(path: Path, text: str) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text)
+
+
+def write_page(path: Path, commands: Iterable[str]) -> None:
+    write(path, "```console\n" + "".join(f"$ {command}\n" for command in commands) + "```\n")
+
+
+def option_commands(build: Build, pages: Iterable[str]) -> Iterator[str]:
+    """Many commands of the manual need hosts or hours. Their options must at least be there."""
+    shown = set(re.findall(r"--[a-z][a-z-]*", "".join(pages)))
+    for command in run(build.wavetank, "--complete", "").split():
+        for option in run(build.wavetank, "--complete", command, "--").split():
+            if option in shown:
+                yield f"{WAVETANK} --complete {command} -- | grep -x -e {option}"
+
+
+def file_command(name: str) -> str:
+    if name.startswith(("scenarios/library/", "swarm/")):
+        return f"{WAVETANK} run {name} --seed 1"
+    if name.startswith("tools/applications/"):
+        return f"build/release/applications/{name.split('/')[2]} run {name} --seed 1"
+    if name.startswith("bench/plans/"):
+        return (f"{WAVETANK} bench cluster --plan {name} --servers 1 --payload 4 --concurrency 2 "
+                "--repeats 1 --duration 50ms --warmup-duration 1ms "
+                f"--results {Path(name).stem}.sqlite")
+    return f"{WAVETANK} check {name}"  # many of these need another Raft, or are meant to fail
+
+
+def collect_blocks(build: Build, pages: dict[str, str], top: Path) -> None:
+    """The scenarios and cluster files in the text of the pages."""
+    block = re.compile(r"(?:```textproto|\.textproto <<'END')\n(.*?)^(?:```|END)", re.S | re.M)
+    for name, text in pages.items():
+        for number, content in enumerate(block.findall(text), 1):
+            file = top / f"blocks/{name}.{number}.textproto"
+            is_whole = re.search(r"^(story|cluster):", content, re.M)
+            write(file, content if is_whole else f'story: "A part of a scenario."\n{content}')
+            if attempt(build.wavetank, "check", file).returncode != 0:
+                print(f"left out, because `check` refuses it: block {number} of {name}")
+                file.unlink()
+
+
+def collect_projects(build: Build, top: Path) -> None:
+    paths = {"WAVETANK": f"../../{WAVETANK}", "BUILD_GO": f"../../today/{SYSTEMS}/go/build.sh"}
+    (top / "new").mkdir()
+    for language in ("c", "cpp", "rust", "go"):
+        run(build.wavetank, "new", "system", "--language", language, language, cwd=top / "new")
+        makefile = top / "new" / language / "Makefile"
+        makefile.write_text(re.sub(r"(?m)^(WAVETANK|BUILD_GO) = .*",
+                                   lambda found: f"{found[1]} = {paths[found[1]]}",
+                                   makefile.read_text()))
+    run(build.wavetank, "new", "scenario", "new/first.textproto", cwd=top)
+    write(top / ELECTION / "CMakeLists.txt", PROJECT)
 
 
 def collect_files(build: Build, top: Path) -> None:
-    """The release's own files stand for those of its users, with some that its programs write."""
-    for name in run("git", "ls-files", *KEPT, cwd=build.source).splitlines():
+    """The release's own files stand for those of its users, with some that its program writes."""
+    def tracked(*patterns: str) -> list[str]:
+        return run("git", "ls-files", *patterns, cwd=build.source).splitlines()
+
+    pages = {name: (build.source / name).read_text() for name in tracked("*.md", ":!CHANGELOG.md")}
+    for name in tracked(*KEPT) + [name for name in pages if "```console\n" in pages[name]]:
         (top / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(build.source / name, top / name)
-    (top / "swarm").mkdir()
     for seed in SWARM_SEEDS:
-        (top / f"swarm/seed_{seed}.textproto").write_text(
-            run(build.wavetank, "run", "--swarm", "--seed", seed, "--print-scenario"))
-    if build.has_command("new"):
-        run(build.wavetank, "new", "system", "--language", "c", "my_raft", cwd=top)
-        makefile = top / "my_raft/Makefile"
-        makefile.write_text(makefile.read_text().replace(str(build.wavetank), "wavetank"))
-    run(build.source / "tools/test-ca", "--dir", top / "tls", "--cluster", 4711, "--server", 1,
-        "--client", "client=read+write+admin", "--client", "gateway=read+write", "--days", 36500)
-    (top / "tls/ca.key").unlink()
-
-
-def later_files(release: Release, work: Path) -> list[Path]:
-    return [later.unpack("files", work / later.name) for later in releases()
-            if later.date > release.date]
-
-
-def own_files(release: Release, work: Path, patterns: list[str], today: list[Path]) -> Path:
-    """Unpacks its files, without those matches that are checked elsewhere: with a later release, or
-    by the tests of the sources in `today`."""
-    top, others = release.unpack("files", work / "own"), later_files(release, work) + today
-    same = [path for pattern in patterns for path in top.glob(pattern)
-            if any(twin.exists() and twin.read_bytes() == path.read_bytes()
-                   for twin in (other / path.relative_to(top) for other in others))]
-    for path in same:
-        path.unlink()
-    print(f"{release.name}: {len(same)} files have not changed since, and are checked elsewhere")
-    return top
-
-
-def run_scenarios(program: Path, top: Path, folder: str, refuted: dict[str, list[str]]) -> None:
-    """Each file passes with seed 1, or is listed with the text that tells its author what to do."""
-    result = top / "result.json"
-    done = attempt(program, "run", folder, "--seed", 1, "--jobs", 1, "--json", result, cwd=top)
-    need(done.returncode in (0, 1, 2), done.stderr)
-    runs = {entry["file"]: entry["record"] for entry in json.loads(result.read_text())["runs"]}
-    files = sorted(str(path.relative_to(top)) for path in (top / folder).rglob("*.textproto"))
-    need(files and sorted(runs) == files, f"{len(runs)} runs of {len(files)} files")
-    wrong = []
-    for file, record in runs.items():
-        message = " ".join(finding["message"] for finding in record["findings"])
-        if file not in refuted and record["verdict"] != "pass":
-            wrong.append(f"{file}: {record['verdict']}: {message}")
-        elif file in refuted and (record["verdict"] == "pass" or refuted[file][0] not in message):
-            wrong.append(f"{file} is listed with '{refuted[file][0]}', but gives: {message}")
-    need(not wrong, "\n".join(wrong))
-
-
-def scenario_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    top = own_files(release, work, ["scenarios/library/**/*.textproto", "swarm/*.textproto",
-                                    "*/applications/*/scenarios/*.textproto"], [build.source])
-    refuted = release.exceptions("scenarios_that_fail.txt")
-    for folder in ("scenarios/library", "swarm"):
-        if any((top / folder).rglob("*.textproto")):
-            yield folder, partial(run_scenarios, build.wavetank, top, folder, refuted)
-    for path in sorted(top.glob("*/applications/*/scenarios")):
-        folder, program = str(path.relative_to(top)), build.application(path.parent.name)
-        if any(path.rglob("*.textproto")):
-            yield folder, partial(run_scenarios, program, top, folder, {})
-    # These are for other Rafts and for measurements. Many are meant to fail.
-    for folder in ("scenarios/systems", "bench/budget"):
-        if (top / folder).exists():
-            yield folder, partial(read_scenarios, build, top / folder)
-
-
-def read_scenarios(build: Build, folder: Path) -> None:
-    run(build.wavetank, "check", folder)
-
-
-def begin_plan(build: Build, plan: Path) -> None:
-    """A whole plan takes up to an hour. It is interrupted after its first measurement."""
-    words = [build.wavetank, "bench", "cluster", "--plan", plan, "--out", plan.with_suffix(".db")]
-    with subprocess.Popen(list(map(str, words)), stdout=subprocess.DEVNULL, stderr=subprocess.PIPE,
-                          text=True, cwd=plan.parent) as process:
-        assert process.stderr is not None
-        told = ""
-        for line in process.stderr:
-            told += line
-            if "messages/s" in line:
-                process.send_signal(signal.SIGINT)
-                break
-        told += process.stderr.read()
-    need(process.returncode == 128 + signal.SIGINT, f"it ends with {process.returncode}: {told}")
-
-
-def use_certificates(build: Build, top: Path) -> None:
-    tls = ["--tls", str(top / "tls")]
-    with Servers(top / "tls_cluster", build.wavetank, cluster_text({1: ""})) as servers:
-        servers.start(1, "--create", *tls)
-        servers.wait_until_ready()
-        servers.client(*tls, "put", "key", "value")
-        need(servers.ask(1, "GET", "/v1/kv/key?raw") == (200, b"value"), "the value is not there")
-
-
-def plan_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    top = own_files(release, work, ["bench/plans/*.textproto"], [])
-    for plan in sorted(top.glob("bench/plans/*.textproto")):
-        yield f"plan {plan.name}", partial(begin_plan, build, plan)
-    yield "certificates", partial(use_certificates, build, top)
-
-
-def install(build: Build, prefix: Path) -> str:
-    """Returns the compiler of the build."""
-    run("cmake", "--install", build.folder, "--prefix", prefix)
-    if sanitizers := build.setting("WAVETANK_SANITIZE"):
-        os.environ["LDFLAGS"] = f"-fsanitize={sanitizers}"  # the installed library needs them
-        os.environ.setdefault("ASAN_OPTIONS", "verify_asan_link_order=0")  # for LD_PRELOAD
-    return build.setting("CMAKE_CXX_COMPILER")
-
-
-def compile_project(folder: Path, prefix: Path, compiler: str, *targets: str) -> Path:
-    run("cmake", "-S", folder, "-B", folder / "build", "-G", "Ninja",
-        f"-DCMAKE_PREFIX_PATH={prefix}", f"-DCMAKE_CXX_COMPILER={compiler}")
-    run("cmake", "--build", folder / "build", "-j", 1, "--target", *(targets or ["all"]))
-    return folder / "build"
-
-
-def build_election(top: Path, prefix: Path, compiler: str) -> None:
-    folder = next(top.glob("*/applications/election/example.cc")).parent  # in core/ or tools/
-    (folder / "CMakeLists.txt").write_text(PROJECT)
-    compile_project(folder, prefix, compiler)
-
-
-def build_system(build: Build, top: Path, prefix: Path) -> None:
-    """With the header that it came with, as a library that exists; then with the installed one."""
-    folder = top / "my_raft"
-    for header in (None, prefix / "include/wavetank/system.h"):
-        if header:
-            shutil.copy(header, next(folder.rglob("*system.h")))
-        run("cc", "-shared", "-fPIC", "-I", folder, "-o", "raft.so", "raft.c", cwd=folder)
-        run(build.wavetank, "run", "election.textproto", "--system", "./raft.so", "--seeds", "1..5",
-            "--jobs", 1, cwd=folder)
-
-
-def contents(top: Path, pattern: str) -> dict[str, bytes]:
-    return {path.name: path.read_bytes() for path in top.glob(pattern) if path.is_file()}
-
-
-def program_checks(build: Build, release: Release, work: Path) -> Iterator[Check]:
-    top, prefix = release.unpack("files", work / "own"), work / "prefix"
-    if not (top / "tools/examples/jobs").exists():
-        return
-    compiler, election = install(build, prefix), "*/applications/election/example.cc"
-    if all(contents(top, election) != contents(other, election)
-           for other in later_files(release, work)):
-        yield "the example of an election", partial(build_election, top, prefix, compiler)
-    yield "a Raft in C", partial(build_system, build, top, prefix)
+        write(top / f"swarm/seed_{seed}.textproto",
+              run(build.wavetank, "run", "--swarm", "--seed", seed, "--print-scenario"))
+    collect_blocks(build, pages, top)
+    collect_projects(build, top)
+    files = sorted(str(path.relative_to(top)) for path in top.rglob("*.textproto"))
+    write_page(top / "pinned/files.md", map(file_command, files))
+    write_page(top / "pinned/options.md", option_commands(build, pages.values()))
+    write_page(top / "pinned/programs.md", PROGRAMS)

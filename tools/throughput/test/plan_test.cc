@@ -107,20 +107,6 @@ Plan plan_in(const std::string& file) {
     return plan.ok() ? plan.value() : Plan{};
 }
 
-TEST(Plan, ReadsThePlansOfTheFirstRelease) {
-    const Plan plan = plan_in("test/releases/82b04be/predecessors");
-    EXPECT_EQ(plan.warmup_messages, 200u);
-    ASSERT_EQ(plan.references.size(), 5u);
-    EXPECT_EQ(plan.references[1].messages, 2'000u);
-    ASSERT_EQ(cells_of(plan).size(), 10u);
-    EXPECT_EQ(cells_of(plan)[2],
-              (ThroughputCell{.table = "Message count", .payload_bytes = 4, .messages = 2'000}));
-    const Plan full = plan_in("test/releases/82b04be/full");
-    EXPECT_EQ(full.time_limit, seconds(20));
-    EXPECT_EQ(cells_of(full).size(), 300u);
-    EXPECT_EQ(plan_in("test/releases/82b04be/compare").bars.size(), 6u);
-}
-
 TEST(Plan, ReadsThePlansOfTheRepository) {
     for (const char* file : {"plans/full", "plans/predecessors", "plans/rates", "plans/tables",
                              "compare/bench", "compare/figures", "figures_page/quick"}) {
