@@ -33,10 +33,9 @@ std::string lines_after(const chat::Inbox& inbox, uint64_t number) {
 
 }  // namespace
 
-// A cluster without links saves version 1, which the servers of earlier releases can load.
 void Chat::state(Archive& archive) {
     archive(mail_.inboxes, mail_.groups);
-    if (archive.loading() || exchange_.active()) archive.since(2, exchange_);
+    archive.since(2, exchange_);
 }
 
 std::string Chat::apply(const Command& command) {

@@ -106,7 +106,7 @@ class Talk {
             }
             const Instant give_up = lane.now() + wait_;
             while (home) {
-                home_ = refusal_in(*home) ? "unlinked" : *home;  // earlier releases refuse it
+                home_ = *home;
                 if (!home_.starts_with("arriving")) break;
                 home = session.watch("home " + name_, home_, give_up - lane.now());
             }

@@ -175,14 +175,6 @@ TEST_F(ExchangeTest, NothingIsOfferedOrAcceptedWithoutALink) {
     EXPECT_EQ(ask(kEast, "inbox bob") + ask(kWest, "inbox bob"), "");
 }
 
-// Servers of earlier releases load only version 1, which is 0 in this byte.
-TEST_F(ExchangeTest, TheSnapshotGetsANewVersionOnlyWithALink) {
-    move("alice", kEast);
-    EXPECT_EQ(snapshot(kEast).at(31), 0);
-    link();
-    EXPECT_EQ(snapshot(kEast).at(31), 1);
-}
-
 // Users move, write and read while offers are late, lost and repeated. "hasty" moves on and writes
 // without waiting for `here`, so their messages keep their order only within each origin.
 class RandomChat : Clusters {
