@@ -62,7 +62,7 @@ class Cluster:
     def serve(self, server: int, *options: str) -> None:
         self.processes[str(server)] = subprocess.Popen(
             [self.program, "serve", "--id", str(server), "--cluster", str(self.file),
-             "--data", str(self.folder / str(server)), *options])
+             "--dir", str(self.folder / str(server)), *options])
 
     def start_nginx(self) -> None:
         nginx = shutil.which("nginx") or "/usr/sbin/nginx"

@@ -36,7 +36,7 @@ scenario() {
         'options { election_timeout_min: "1500ms" election_timeout_max: "2s" heartbeat_interval: "50ms" }' \
         "${@:2}" >"$1.textproto"
 }
-servers() { pgrep -f -- "serve .*--data $folder/work/" || true; }
+servers() { pgrep -f -- "serve .*--dir $folder/work/" || true; }
 # await WHAT COMMAND...
 await() {
     for _ in {1..3000}; do

@@ -34,7 +34,7 @@ configure_file(build_constants.h.in ${PROJECT_BINARY_DIR}/generated/tools/waveta
 
 wavetank_layer(NAME tools/wavetank/base
     SOURCES build_info.cc command_table.cc completion.cc dispatch.cc end_by_signal.cc
-            json_output.cc old_names.cc output_options.cc plot_file.cc program_main.cc
+            json_output.cc output_options.cc plot_file.cc program_main.cc
             report_stand_ins.cc subcommand.cc
     DEPS core/application core/base core/config core/process
     LIBS fmt::fmt Boost::program_options)

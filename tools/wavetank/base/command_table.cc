@@ -5,13 +5,11 @@
 
 #include <algorithm>
 #include <iterator>
-#include <map>
 #include <set>
 #include <sstream>
 #include <utility>
 
 #include "core/base/text.h"
-#include "tools/wavetank/base/old_names.h"
 #include "tools/wavetank/base/output_options.h"
 
 namespace wavetank {
@@ -51,35 +49,6 @@ std::vector<CommandRow> rows_of(const CommandTable& table, bool only_help) {
         rows.insert(rows.end(), others.begin(), others.end());
     }
     return rows;
-}
-
-std::vector<OldName> old_names_of(const CommandTable& table) {
-    const std::vector<CommandRow> rows = rows_of(table, false);
-    std::vector<OldName> names;
-    for (const OldName& old : old_names()) {
-        if (std::string_view(old.command) != table.name) continue;
-        if (has_option(rows, old.option->name)) names.push_back(old);
-    }
-    return names;
-}
-
-// The old name stays in the arguments, beside the present one.
-std::optional<Error> add_present_names(const CommandTable& table, Arguments* given) {
-    std::map<std::string_view, const char*> given_as;
-    for (const OldName& old : old_names_of(table)) {
-        if (!given->has(old.name)) continue;
-        const char* present = old.option->name;
-        const char* other = given_as.try_emplace(present, present).first->second;
-        if (given->has(present)) {
-            return Error{fmt::format("--{} and --{} are two names of one option; give only --{}",
-                                     old.name, other, present)};
-        }
-        given_as[present] = old.name;
-        std::string value = given->text(old.name);
-        if (value.find_first_not_of("0123456789.") == std::string::npos) value += old.unit;
-        given->options[present] = {value};
-    }
-    return std::nullopt;
 }
 
 // See read_arguments.
@@ -176,8 +145,7 @@ std::optional<Error> check_arguments(const CommandTable& table, const Arguments&
 
 }  // namespace
 
-Result<int> run_table(const CommandTable& table, const Program& program, Arguments given) {
-    if (auto error = add_present_names(table, &given)) return *error;
+Result<int> run_table(const CommandTable& table, const Program& program, const Arguments& given) {
     if (auto error = check_arguments(table, given)) return *error;
     if (auto error = check_outputs(table, given)) return *error;
     return table.run(program, given);
@@ -209,11 +177,6 @@ CommandTexts::CommandTexts(const CommandTable& table)
         if (!declares_option(row) || !named.insert(row.option->name).second) continue;
         options += fmt::format("{}{}{}", options.empty() ? "" : " ", row.option->name,
                                sign_of(row.option->kind));
-    }
-    const char* separator = " |";
-    for (const OldName& old : old_names_of(table)) {
-        options += fmt::format("{} {}{}", std::exchange(separator, ""), old.name,
-                               sign_of(old.option->kind));
     }
     std::string* part = &help;
     HelpBlock block;

@@ -101,9 +101,8 @@ struct CommandTable {
     Result<int> (*run)(const Program& program, const Arguments& arguments);
 };
 
-// Gives options their present names (old_names.h), and runs the command. An error if a value does
-// not fit its type, or if a rule of the table is broken.
-Result<int> run_table(const CommandTable& table, const Program& program, Arguments given);
+// Runs the command. An error if a value does not fit its type, or if a rule of the table is broken.
+Result<int> run_table(const CommandTable& table, const Program& program, const Arguments& given);
 // The rows that `row::output` has made.
 std::vector<CommandRow> outputs_of(const CommandTable& table);
 // The words of each verb.

@@ -26,11 +26,9 @@ std::set<std::string> candidates_after(const Subcommand& command, const Words& b
                                        bool is_option) {
     std::set<std::string> options = {"--help"};
     std::set<std::string> with_value;
-    bool is_old = false;
     for (const std::string& option : split_at_blanks(command.options)) {
-        is_old = is_old || option == "|";
         const std::string name = "--" + option.substr(0, option.find('='));
-        if (!is_old) options.insert(name);
+        options.insert(name);
         if (option.find('=') != std::string::npos) with_value.insert(name);
     }
     for (const auto& [letter, named] : option::kLetters) {

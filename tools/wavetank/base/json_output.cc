@@ -32,13 +32,24 @@ std::string json_of_exit(const Result<int>& code) {
 
 const char* unless_json(const std::string& path) {
     char first = '{';
-    if (path != "-") std::ifstream(path) >> first;
+    std::ifstream(path) >> first;
     return first == '{' ? nullptr : "is not JSON";
 }
 
-void warn_of_json_named_dash(const Program& program, const Arguments& given) {
-    if (option::kJson.text(given) != "-") return;
-    program.err << "warning: in this command, --json - writes a file with the name '-'\n";
+bool prints_only_json(const Arguments& given) {
+    const std::string path = option::kJson.text(given);
+    return path == "-" || path == "/dev/stdout";
+}
+
+Result<int> run_without_text(const Program& program, const StreamingCommand& command) {
+    std::ostringstream unwanted;
+    bool has_result = false;
+    Result<int> code = command(with_output_to(unwanted, program), [&]() -> std::ostream& {
+        has_result = true;
+        return program.out;
+    });
+    if (!has_result) program.out << json_of_exit(code);
+    return code;
 }
 
 Result<int> run_with_json(const Program& program, const Arguments& given,
@@ -46,18 +57,19 @@ Result<int> run_with_json(const Program& program, const Arguments& given,
     if (!option::kJson.in(given)) return command(program, nullptr);
     const std::string path = option::kJson.text(given);
     std::string json;
-    if (path == "-" || path == "/dev/stdout") {
-        std::ostringstream unwanted;
-        Result<int> code = command(with_output_to(unwanted, program), &json);
-        program.out << (json.empty() ? json_of_exit(code) : json);
-        return code;
+    if (prints_only_json(given)) {
+        return run_without_text(program, [&](const Program& silent, const JsonOut& json_out) {
+            Result<int> code = command(silent, &json);
+            if (!json.empty()) json_out() << json;
+            return code;
+        });
     }
     Result<int> code = command(program, &json);
     const bool is_refused = !code.ok() || code.value() == kExitUsage;
     if (is_refused && !has_no_result(path)) return code;
     std::optional<std::string> problem = make_folder_of(path);
     if (!problem) problem = write_whole(path, json.empty() ? json_of_exit(code) : json);
-    if (!problem) return code;
+    if (!problem || !code.ok()) return code;
     program.err << *problem << "\n";
     if (code.ok() && code.value() == kExitPassed) return kExitNotWritten;
     return code;

@@ -23,7 +23,13 @@ using JsonCommand = std::function<Result<int>(const Program& program, std::strin
 Result<int> run_with_json(const Program& program, const Arguments& given,
                           const JsonCommand& command);
 
-// For `run`, whose --json was released with "-" as an ordinary file name.
-void warn_of_json_named_dash(const Program& program, const Arguments& given);
+// Whether --json names standard output.
+bool prints_only_json(const Arguments& given);
+// For such a command whose JSON may be larger than the memory. It calls `json_out` for the stream
+// to write it to. If it does not, its exit code is printed.
+using JsonOut = std::function<std::ostream&()>;
+using StreamingCommand =
+    std::function<Result<int>(const Program& program, const JsonOut& json_out)>;
+Result<int> run_without_text(const Program& program, const StreamingCommand& command);
 
 }  // namespace wavetank

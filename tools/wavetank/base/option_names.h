@@ -1,5 +1,5 @@
 // All options of the commands. A command has those that its table lists (command_table.h), and the
-// table says what they mean there. One purpose has one name; old_names.h has the earlier ones.
+// table says what they mean there. One purpose has one name.
 #pragma once
 
 #include <utility>

@@ -86,6 +86,11 @@ std::optional<Error> check_outputs(const CommandTable& table, const Arguments& g
     for (const CommandRow& row : outputs_of(table)) {
         const char* const name = row.option->name;
         const std::string path = row.option->text(given);
+        if (path == "-") {
+            if (std::string_view(name) == option::kJson.name) continue;
+            return Error{
+                fmt::format("--{} needs a file; for standard output write /dev/stdout", name)};
+        }
         const Result<FileDestination> place = follow_links(path);
         // Devices and pipes take several results. The command reports a path that it cannot use.
         if (path.empty() || !place.ok() || place.value().is_stream) continue;

@@ -13,6 +13,7 @@
 
 #include "core/base/output_file.h"
 #include "core/base/text.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/output_options.h"
 
 namespace wavetank {
@@ -155,8 +156,7 @@ void replace_reports(const Subcommand& command, const std::vector<std::string>& 
 
 }  // namespace
 
-std::optional<std::string> begin_reports(const Arguments& given, const std::string& folder,
-                                         bool needs_json) {
+std::optional<std::string> begin_reports(const Arguments& given, const std::string& folder) {
     std::string message = "the command has not finished";
     if (!folder.empty()) message += "; any failures so far are below " + printable(folder);
     // No format needs to escape what is left.
@@ -167,10 +167,10 @@ std::optional<std::string> begin_reports(const Arguments& given, const std::stri
     for (const ReportKind& kind : report_kinds()) {
         for (const Option* option : kind.options) {
             const std::string path = option->text(given);
-            if (path.empty() || (option == &option::kJson && path == "-")) continue;
+            if (path.empty() || (option == &option::kJson && prints_only_json(given))) continue;
             std::optional<std::string> problem = make_folder_of(path);
             if (!problem) problem = check_writable(path);
-            if (problem && (needs_json || option != &option::kJson)) return problem;
+            if (problem) return problem;
             if (can_be_replaced(path)) reports.emplace_back(&kind, path);
         }
     }

@@ -13,10 +13,8 @@ namespace wavetank {
 
 // For a command that now begins its work: checks that it can write all reports that the arguments
 // name, creates their folders, and says in each that the command has not finished. `folder` has its
-// failures so far, or is empty. Returns an error message, or nothing on success. Without
-// `needs_json`, a bad --json is no error yet: such a command was released with exit code 74 for it.
-std::optional<std::string> begin_reports(const Arguments& given, const std::string& folder,
-                                         bool needs_json = false);
+// failures so far, or is empty. Returns an error message, or nothing on success.
+std::optional<std::string> begin_reports(const Arguments& given, const std::string& folder);
 
 // These two take the words of the command, because those may not be valid arguments. Then a word
 // may name a file by mistake, so they replace only reports of Wavetank, and no input.

@@ -24,8 +24,8 @@ namespace options = boost::program_options;
 
 std::string unknown_option(const std::string& known, const std::string& option) {
     std::vector<std::string> names = {"--help"};
-    std::istringstream present(known.substr(0, known.find('|')));
-    for (std::string name; present >> name;) names.push_back("--" + name.substr(0, name.find('=')));
+    std::istringstream words(known);
+    for (std::string name; words >> name;) names.push_back("--" + name.substr(0, name.find('=')));
     const std::string suggestion = nearest(option, names);
     if (suggestion.empty()) return fmt::format("there is no option '{}'", option);
     return fmt::format("there is no option '{}'; did you mean '{}'?", option, suggestion);
@@ -120,7 +120,6 @@ Result<Arguments> read_arguments(const std::string& known, const std::vector<std
     options::options_description all;
     std::istringstream names(known);
     for (std::string name; names >> name;) {
-        if (name == "|") continue;
         const std::size_t end = name.find('=');
         const std::string_view kind = std::string_view(name).substr(std::min(end, name.size()));
         const std::string option = name.substr(0, end);

@@ -54,8 +54,8 @@ struct Arguments {
     std::string text(const std::string& option) const;
 };
 // `known` names all options, separated by spaces: "flag", "value=", "optional=?", or "list=+",
-// which may be given several times. Those after a "|" are old names, which are never suggested. For
-// an unknown option, the error suggests the most similar known one.
+// which may be given several times. For an unknown option, the error suggests the most similar
+// known one.
 Result<Arguments> read_arguments(const std::string& known, const std::vector<std::string>& words);
 
 // A subcommand. Its help has two parts: a first screen of at most 80 x 24 characters with the

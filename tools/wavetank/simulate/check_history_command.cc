@@ -294,8 +294,7 @@ void print_judged(const Program& program, const JudgedHistory& judged) {
 
 // In `--json *.json`, the first history would be taken for the report, and be lost.
 const char* unless_history(const std::string& path) {
-    const Result<std::string> text =
-        read_text_file(path == kStandardInput ? "./-" : path, kHistoryFile);
+    const Result<std::string> text = read_text_file(path, kHistoryFile);
     // A history with a mistake is still one. Earlier reports only quote its events.
     const bool is_other = text.ok() && (text.value().starts_with("<?xml") ||
                                         text.value().starts_with("{\n \"histories\": [") ||
@@ -303,34 +302,10 @@ const char* unless_history(const std::string& path) {
     return is_other ? nullptr : "may be a history";
 }
 
-// Returns false if a report could not be written.
-bool write_history_reports(const Program& program, const Arguments& given,
-                           const std::vector<JudgedHistory>& all, const std::string& started) {
-    bool written = true;
-    for (const Option* each : {&option::kJson, &option::kJunit}) {
-        const Option& option = *each;
-        if (!option.in(given)) continue;
-        std::optional<std::string> problem = make_folder_of(option.text(given));
-        if (!problem) {
-            problem = write_whole(option.text(given), each == &option::kJson
-                                                          ? histories_json(all)
-                                                          : histories_junit(all, started));
-        }
-        if (problem) program.err << *problem << "\n";
-        written = written && !problem;
-    }
-    return written;
-}
-
-Result<int> run_check_history(const Program& program, const Arguments& given) {
+Result<int> check_histories(const Program& program, const Arguments& given, std::string* json) {
     if (given.words.empty()) return Error{"which history? Give a file, or - for standard input"};
     const Result<HistoryJudging> judging = read_options(given);
     if (!judging.ok()) return judging.error();
-    for (const Option* report : {&option::kJson, &option::kJunit}) {
-        if (report->text(given) != kStandardInput) continue;
-        return Error{
-            fmt::format("--{} needs a file; for standard output write /dev/stdout", report->name)};
-    }
     const std::string started =
         fmt::format("{:%Y-%m-%dT%H:%M:%S}", fmt::gmtime(std::time(nullptr)));
     std::vector<JudgedHistory> all;
@@ -347,9 +322,22 @@ Result<int> run_check_history(const Program& program, const Arguments& given) {
             "\n{} files, each judged alone: {} passed, {} failed, {} unknown, {} refused\n",
             all.size(), counts.passed, counts.failed, counts.unknown, refused);
     }
-    const bool written = write_history_reports(program, given, all, started);
+    if (json != nullptr) *json = histories_json(all);
+    std::optional<std::string> problem;
+    if (option::kJunit.in(given)) {
+        problem = make_folder_of(option::kJunit.text(given));
+        if (!problem)
+            problem = write_whole(option::kJunit.text(given), histories_junit(all, started));
+    }
+    if (problem) program.err << *problem << "\n";
     const int code = refused > 0 ? kExitUsage : exit_code(verdict_of(counts));
-    return code == kExitPassed && !written ? kExitNotWritten : code;
+    return code == kExitPassed && problem ? kExitNotWritten : code;
+}
+
+Result<int> run_check_history(const Program& program, const Arguments& given) {
+    return run_with_json(program, given, [&](const Program& shown, std::string* json) {
+        return check_histories(shown, given, json);
+    });
 }
 
 }  // namespace
@@ -382,7 +370,8 @@ exit code: 0 linearizable, 1 not linearizable, 2 unknown, 64 wrong usage or file
     row::more(),
     row::text("\nmore options:\n"),
     row::output(option::kJunit, "also write the results as JUnit XML", unless_history),
-    row::output(option::kJson, "also write the results as JSON", unless_history),
+    row::output(option::kJson, "also write the results as JSON; - prints only that",
+                unless_history),
     row::option(option::kNilReads, "check|ignore",
                 "check: a read of nil means that the register was empty; the default for a log. "
                 "ignore: it says nothing, as in Knossos. For EDN the default is to try both; the "

@@ -133,15 +133,6 @@ std::optional<Error> read_stop(const Arguments& given, ReplayRequest& request) {
     return std::nullopt;
 }
 
-// Commands that earlier releases wrote start gdb without --debugger.
-bool is_traced() {
-    std::ifstream status("/proc/self/status");
-    for (std::string word; status >> word;) {
-        if (word == "TracerPid:") return status >> word && word != "0";
-    }
-    return false;
-}
-
 // Recordings take the place of the scenario and the seed.
 Result<ChosenRun> read_recorded_run(const Arguments& given) {
     if (given.words.empty()) return Error{"--recorded needs the folders of 'serve --record'"};
@@ -161,7 +152,7 @@ Result<ReplayRequest> read_request(const Arguments& given) {
     request.run = std::move(run.value());
     request.details = option::kDetails.in(given);
     request.quiet = option::kQuiet.in(given);
-    request.debugger = option::kDebugger.in(given) || is_traced();
+    request.debugger = option::kDebugger.in(given);
     request.record_path = option::kCompare.text(given);
     request.compare_file = option::kCompareEventDigests.text(given);
     request.write_file = option::kWriteEventDigests.text(given);
@@ -548,9 +539,8 @@ examples:
                 "print all findings, and the lines \"verdict ...\" and \"digest ...\" at the end, "
                 "for scripts"),
     row::option(option::kQuiet, "", "print only a short result"),
-    row::option(
-        option::kDebugger, "",
-        "run in this process, and do not stop before a crash; the default under a debugger"),
+    row::option(option::kDebugger, "",
+                "for gdb: run in this process, and do not stop before a crash"),
     row::option(option::kTimeout, "TIME", "as for 'run'; default: only a hang is stopped"),
     row::text(R"(
 What the system under test prints goes to standard error.

@@ -60,7 +60,8 @@ std::string help_of_factors() {
     return factors;
 }
 
-Result<int> run(const Program& program, const Arguments& arguments, Runner& runner) {
+Result<int> run(const Program& program, const Arguments& arguments, Runner& runner,
+                const JsonOut& json_out) {
     if (option::kReal.in(arguments) && !runner.engine().system().real)
         return Error{"--real is for the command `run` of a program that has real servers"};
     Result<RunRequest> request = read_run_request(arguments);
@@ -86,10 +87,10 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
                         "scenario and one --seed",
                         runs)};
     }
-    warn_of_json_named_dash(program, arguments);
+    request.value().json_out = json_out;
     const std::string& failures = request.value().out_directory;
     std::optional<std::string> problem = failures.empty() ? std::nullopt : make_folder(failures);
-    if (!problem) problem = begin_reports(arguments, failures, /*needs_json=*/true);
+    if (!problem) problem = begin_reports(arguments, failures);
     if (problem) {
         program.err << *problem << "\n";
         return kExitUsage;
@@ -99,6 +100,16 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
         RunSession(program, runner, std::move(request.value()), std::move(selected.value())).run();
     if (code == kExitFailed || code == kExitUnknown) program.err << warnings;
     return code;
+}
+
+Result<int> run_with_output(const Program& program, const Arguments& arguments) {
+    const auto command = [&](const Program& shown, const JsonOut& json_out) {
+        return run_with_runner(shown, arguments,
+                               [&](const Program&, const Arguments&, Runner& runner) {
+                                   return run(shown, arguments, runner, json_out);
+                               });
+    };
+    return prints_only_json(arguments) ? run_without_text(program, command) : command(program, {});
 }
 
 }  // namespace
@@ -187,7 +198,8 @@ examples:
                 "folders to DIR/earlier"),
     row::option(option::kJunitFlavor, "F",
                 "strict (default), or gitlab: with file names and output"),
-    row::output(option::kJson, "write the results as JSON", unless_scenario),
+    row::output(option::kJson, "also write the results as JSON; - prints only that",
+                unless_scenario),
     row::output(option::kTrace, "write every event as a line of JSON; only for one run",
                 unless_scenario),
     row::output(
@@ -235,8 +247,6 @@ file, 74 passed, but a report could not be written, 130 Ctrl-C
 constexpr CommandTable kRunCommand{.name = "run",
                                    .summary = "run scenarios with many seeds, and check every run",
                                    .rows = kRunRows,
-                                   .run = [](const Program& program, const Arguments& arguments) {
-                                       return run_with_runner(program, arguments, run);
-                                   }};
+                                   .run = run_with_output};
 
 }  // namespace wavetank

@@ -9,6 +9,7 @@
 #include "core/base/result.h"
 #include "core/base/time.h"
 #include "scenarios/run/run_plan.h"
+#include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/subcommand.h"
 #include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/selection_options.h"
@@ -46,6 +47,7 @@ struct RunRequest {
     std::optional<uint64_t> keep;
     CiReports reports;
     std::string json_file;
+    JsonOut json_out;  // if set, it gets the JSON in place of that file
     std::string trace_file;
     std::string digests_file;
 };

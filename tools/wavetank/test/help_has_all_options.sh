@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Usage: help_has_all_options.sh PROGRAM...
-# Each command of these programs has all of its options in its --help=all, and no old name.
+# Each command of these programs has all of its options in its --help=all, and no others.
 set -euo pipefail
 
 code=0

@@ -74,7 +74,7 @@ class NamespacesTest : public testing::Test {
 
 TEST_F(NamespacesTest, LinksGoDownAndNothingIsLost) {
     int status = 0;
-    const pid_t process = torture("--seconds 10 --seed 1");
+    const pid_t process = torture("--duration 10s --seed 1");
     ASSERT_EQ(::waitpid(process, &status, 0), process);
     SKIP_WITHOUT_NAMESPACES();
     EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0) << said();
@@ -90,7 +90,7 @@ TEST_F(NamespacesTest, LinksGoDownAndNothingIsLost) {
 // The command is killed and cannot clean up. The kernel then ends the servers, and their namespaces
 // disappear.
 TEST_F(NamespacesTest, NothingIsLeftWhenTheCommandIsKilled) {
-    const pid_t process = torture("--seconds 600");
+    const pid_t process = torture("--duration 600s");
     int status = 0;
     while (servers().size() < 5 && ::waitpid(process, &status, WNOHANG) == 0) {
         std::this_thread::sleep_for(std::chrono::milliseconds(10));

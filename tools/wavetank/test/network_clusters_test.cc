@@ -31,7 +31,7 @@ class NetworkClustersTest : public ProgramFolder {
         std::unique_ptr<Background> server;
         const auto problem = networks.inside(ServerId(host), [&]() -> std::optional<Error> {
             server = std::make_unique<Background>(
-                "serve --insecure --cluster " + path + ".textproto --data " + path + " " + words,
+                "serve --insecure --cluster " + path + ".textproto --dir " + path + " " + words,
                 path + ".log");
             return std::nullopt;
         });

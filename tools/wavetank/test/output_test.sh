@@ -67,8 +67,24 @@ json_of_files() {
     ends 0 run calm.textproto --junit /dev/null --json /dev/null
     ends 64 inspect calm.textproto --json new/check.json
     holds new/check.json 'j == {"version": 1, "exit_code": 64}'
-    ends 0 run calm.textproto --json -
-    grep -q 'writes a file' err || fail "a file with the name - is made in silence"
+    echo '{:process 0, :type :invoke, :f :read} {:process 0, :type :ok, :f :read, :value 1}' >history.edn
+    for stream in - /dev/stdout; do
+        ends 0 run calm.textproto --json $stream --details
+        holds out 'j["runs"][0]["record"]["verdict"] == "pass"'
+        ends 0 check-history history.edn --initial 1 --json $stream
+        holds out 'j["histories"][0]["verdict"] == "pass"'
+    done
+    ends 64 run broken.textproto --json -
+    holds out 'j == {"version": 1, "exit_code": 64}'
+    ends 64 run calm.textproto --junit -
+    [[ ! -e - ]] || fail "there is a file with the name -"
+    ends 64 hunt calm.textproto --duration 1s --json calm.textproto/result.json
+    # Each of these is the beginning of an option of its command.
+    for line in "bench --warmup" "replay --record" "backup --as"; do
+        read -ra words <<<"$line"
+        ends 64 "${words[@]}" 1
+        grep -q 'there is no option' err || fail "$line is taken for an abbreviation"
+    done
     for line in "explain --html" "explain --format mermaid --to" "diff true --html" "replay --recorded --html"; do
         read -ra words <<<"$line"
         ends 64 "${words[@]}" calm.textproto 1 calm.textproto

@@ -363,7 +363,7 @@ TEST_F(RealClusterTest, AnInterruptedBenchRemovesItsData) {
 TEST_F(RealClusterTest, ThroughputOfAClusterThatRunsIsMeasured) {
     const std::string bench = "bench cluster --cluster " + folder_ +
                               "/cluster.textproto --warmup-duration 10ms --payload 4 "
-                              "--repeats 1 --format csv --out " +
+                              "--repeats 1 --format csv --results " +
                               folder_;
     const Ended nobody = wavetank(bench + "/none.sqlite --duration 100ms --concurrency 1");
     EXPECT_EQ(nobody.code, 1);

@@ -48,7 +48,7 @@ class TlsClusterTest : public ProgramFolder {
         ASSERT_EQ(started.code, 0) << started.err;
     }
     Ended serve(const std::string& words) const {
-        return wavetank("serve --data " + folder_ + "/data " + words);
+        return wavetank("serve --dir " + folder_ + "/data " + words);
     }
 
     std::string servers_;
@@ -175,8 +175,8 @@ TEST_F(TlsClusterTest, ThroughputIsMeasuredInTls) {
     make("ca", "--server 1 --client client=write");
     const Ended measured = wavetank(
         "bench cluster --servers 1 --messages 20 --warmup-messages 4 --payload 4"
-        " --concurrency 4 --repeats 1 --data " +
-        folder_ + " --out " + folder_ + "/bench.sqlite --tls " + folder_ + "/ca");
+        " --concurrency 4 --repeats 1 --dir " +
+        folder_ + " --results " + folder_ + "/bench.sqlite --tls " + folder_ + "/ca");
     EXPECT_EQ(measured.code, 0) << measured.err;
     EXPECT_THAT(measured.out, testing::ContainsRegex("mutual[ \n]+TLS[ \n]+1.3"));
 }

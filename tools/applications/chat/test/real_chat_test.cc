@@ -57,7 +57,8 @@ class RealChatTest : public ProgramFolder {
     // Runs a script in our folder. `talk CLUSTER NAME` is a user there.
     Ended shell(const std::string& script, const std::string& program = "bash") const {
         write("script", "cd " + folder_ + "\nchat=" WAVETANK_STUB "\n" +
-                            "talk() { $chat talk --wait 100s --cluster $1 --as $2; }\n" + script);
+                            "talk() { $chat talk --timeout 100s --cluster $1 --as $2; }\n" +
+                            script);
         return run(program, folder_ + "/script");
     }
 

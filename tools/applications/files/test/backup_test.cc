@@ -26,8 +26,8 @@ TEST_F(FilesBackupTest, SaysWhatIsLost) {
     EXPECT_THAT(backup.err, testing::HasSubstr("lacks 1 parts"));
     cluster("kill");
     output("sed -i s/4711/4712/ cluster.textproto");
-    EXPECT_THAT(shell("f recover --data 1").out, testing::HasSubstr("Lost: 1 parts"));
-    output("f recover --data 1 --yes");
+    EXPECT_THAT(shell("f recover --dir 1").out, testing::HasSubstr("Lost: 1 parts"));
+    output("f recover --dir 1 --yes");
     cluster("start");
     output("f get file - | cmp - file");
 }
@@ -37,13 +37,13 @@ TEST_F(FilesBackupTest, AnotherProgramNeitherOpensTheDataNorJoins) {
     output("echo kept | f put - kept");
     cluster("kill");
     const std::string other = WAVETANK_SERVER " serve --cluster cluster.textproto";
-    const Ended refused = shell(other + " --id 1 --data 1");
+    const Ended refused = shell(other + " --id 1 --dir 1");
     EXPECT_EQ(refused.code, 1);
     EXPECT_THAT(refused.err, testing::HasSubstr("belongs to the application files"));
 
     cluster("start 1");
     const Ended added = shell(other +
-                              " --id 2 --data other --join & trap 'kill $!' EXIT\n"
+                              " --id 2 --dir other --join & trap 'kill $!' EXIT\n"
                               "until grep -q 'another application' 1.log; do sleep 0.1; done\n"
                               "f client --timeout 2s member add 2");
     EXPECT_NE(added.code, 0);

@@ -14,7 +14,7 @@ class JoinTest : public FilesCluster {
     // The arguments of a server at the port with this index; its data is in a folder of that name.
     std::string joining(int id, std::size_t port) const {
         return "serve --join --cluster find:" + name_ + " --id " + std::to_string(id) +
-               " --listen 127.0.0.1:" + std::to_string(ports_.at(port)) + " --data " + folder_ +
+               " --listen 127.0.0.1:" + std::to_string(ports_.at(port)) + " --dir " + folder_ +
                "/new" + std::to_string(port);
     }
     void expect_refusal(const std::string& arguments, const std::string& reason) const {

@@ -13,7 +13,7 @@ TEST_F(FilesMembersTest, TheLastHolderStaysUntilTheOthersHaveTheChunks) {
 
     // Server 2 loses its chunks, and cannot store any.
     output("mv 2/chunks 2/away; touch 2/chunks");
-    const Ended refused = shell("f client --timeout 60s member add 1 --as learner");
+    const Ended refused = shell("f client --timeout 60s member add 1 --role learner");
     EXPECT_EQ(refused.code, 1);
     EXPECT_THAT(refused.err, testing::HasSubstr("server 2 lacks 3"));
 

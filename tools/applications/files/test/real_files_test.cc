@@ -148,7 +148,7 @@ TEST_F(RealFilesTest, ChunksOfANewerVersionAreRefusedAndKept) {
     std::filesystem::create_directories(folder_ + "/1/chunks");
     write("1/chunks/unknown to this version", "data");
     write("1/chunks.version", "2\n");
-    const Ended ended = wavetank(words("serve") + "--id 1 --data " + folder_ + "/1");
+    const Ended ended = wavetank(words("serve") + "--id 1 --dir " + folder_ + "/1");
     EXPECT_EQ(ended.code, 64);
     EXPECT_THAT(ended.err, HasSubstr("chunks has version 2, this program knows versions up to 1"));
     EXPECT_EQ(read("1/chunks/unknown to this version"), "data");

@@ -28,18 +28,18 @@ cluster() {
     local data
     data="-it's \$(touch broken) \`touch broken\`; \"*\" $(printf '%080d' 0)"
     ends 64 cluster start --dir far --hosts a b c # this must leave no cluster of one server
-    ends 0 cluster start --dir far --hosts a,b,c "--data=$data" --cuttable
+    ends 0 cluster start --dir far --hosts a,b,c "--host-dir=$data" --cuttable
     says 'server [123] leads'
     [[ -z $(find . -name broken) && -d hosts/b/$data ]] || fail "the folder's name was not text"
     running 2 b || fail "host b should have a server and a relay"
     [[ $(find hosts/b -name '*.key' -printf '%f %m\n') == 'server-2.key 600' ]] ||
         fail "a host must have its own key, and no other"
     client far put colour green
-    ends 0 cluster start --dir far --hosts a,b,c "--data=$data"
+    ends 0 cluster start --dir far --hosts a,b,c "--host-dir=$data"
     ends 64 cluster start --dir far --hosts a,c,b
     ends 1 cluster remove --dir far
     says 'server 1 on host a runs'
-    ! "$program" torture --dir far --seconds 1 >out 2>err || fail "torture has run on hosts"
+    ! "$program" torture --dir far --duration 1s >out 2>err || fail "torture has run on hosts"
     says 'torture is for a cluster on this machine'
     ends 0 cluster partition --dir far 3
     client far put colour green # so the leader is on the other side
@@ -140,7 +140,7 @@ refusals() {
     says 'host b cannot run the program: these libraries are missing: lib1.so .* lib12.so and more'
     rm hosts/a/bin/uname hosts/b/bin/ldd
     on b umount "$library"
-    refused 'host b cannot run the program: .*Permission denied' --hosts b --data /usr/data
+    refused 'host b cannot run the program: .*Permission denied' --hosts b --host-dir /usr/data
 
     # The program fits, but no database. With room, the same command works.
     on c mount -o remount,size=256m hosts/c/.wavetank
@@ -231,9 +231,9 @@ bench() {
     ends 64 bench cluster --hosts a,b,c --delay 1ms
     ends 64 bench cluster --hosts a,b,c --predict
     ends 0 bench cluster --hosts a,b,c --servers 4 --messages 200 --payload 4 --concurrency 16 \
-        --repeats 1 --warmup-messages 16 --data fast --out results.sqlite
+        --repeats 1 --warmup-messages 16 --dir fast --results results.sqlite
     no_data . || fail "data is left"
-    [[ -d hosts/c/fast ]] || fail "--data is not on the host"
+    [[ -d hosts/c/fast ]] || fail "--dir is not on the host"
     ends 0 bench show results.sqlite --format markdown
     for host in 'a: 192.0.2.1' 'b: 192.0.2.2' 'c: 192.0.2.3'; do
         says "^- host $host; processor: .* cores; memory: .*; disk: fdatasync"
@@ -242,8 +242,8 @@ bench() {
     says 'CPU/message.*memory'
 
     # A majority goes on, but the measurement must not count.
-    local slowly=(bench cluster --hosts "a,b,c" --payload 4 --rate 20 --warmup 0 --repeats 1) bencher
-    "$program" "${slowly[@]}" --duration 3s --out lost.sqlite >out 2>err &
+    local slowly=(bench cluster --hosts "a,b,c" --payload 4 --rate 20 --warmup-duration 0 --repeats 1) bencher
+    "$program" "${slowly[@]}" --duration 3s --results lost.sqlite >out 2>err &
     bencher=$!
     eventually running 3
     eventually grep -qs 'follows\|leads term' hosts/c/.wavetank/*/3.log
@@ -252,7 +252,7 @@ bench() {
     wait $bencher && fail "a server has ended, and the measurement counts"
     says 'server 3 on host c'
 
-    env --default-signal=INT "$program" "${slowly[@]}" --duration 200s --out ended.sqlite >out 2>err &
+    env --default-signal=INT "$program" "${slowly[@]}" --duration 200s --results ended.sqlite >out 2>err &
     bencher=$!
     eventually running 3
     kill -STOP "$(pgrep -u user-b -f ' serve ')"

@@ -36,7 +36,7 @@ class OutageTest : public ProgramFolder {
         return wavetank("client --timeout 60s --cluster " + folder_ + " " + words);
     }
     std::string serve() const {
-        return fmt::format("serve --id 1 --create --cluster {0} --data {0}/1", folder_);
+        return fmt::format("serve --id 1 --create --cluster {0} --dir {0}/1", folder_);
     }
     // Zero until the file has a whole line.
     pid_t pid_in(const std::string& file) const {

@@ -83,7 +83,7 @@ class Recordings(unittest.TestCase):
         self.assertFalse((self.folder / "data").exists())
 
     def test_torture_replays_and_removes_its_recordings(self):
-        said = self.call(WAVETANK, "torture", "--dir", "c", "--seconds", "3", "--servers", "3",
+        said = self.call(WAVETANK, "torture", "--dir", "c", "--duration", "3s", "--servers", "3",
                          "--port", str(free_ports(3)))
         self.assertIn("history pass replay pass verdict pass", said)
         self.assertEqual(list((self.folder / "c").glob("**/*.rec")), [])

@@ -51,9 +51,9 @@ TEST(CheckCommand, ChecksScenariosAndClusterFilesTogether) {
 }
 
 TEST(CommandLine, TakesTheDurationsAndSizesOfFiles) {
-    EXPECT_EQ(read_time("--for", "1m30s").value(), seconds(90));
+    EXPECT_EQ(read_time("--duration", "1m30s").value(), seconds(90));
     for (const char* text : {"100000000h", "300000h", "99999999999999999999999"}) {
-        EXPECT_THAT(read_time("--for", text).error().message, testing::HasSubstr("too long"));
+        EXPECT_THAT(read_time("--duration", text).error().message, testing::HasSubstr("too long"));
     }
     for (const char* text : {"4096", "4k", "4 KiB"}) {
         EXPECT_EQ(read_size("--payload", text).value(), 4096U);
