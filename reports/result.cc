@@ -18,7 +18,6 @@
 #include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
-#include "sim/record/known_failure.h"
 #include "sim/record/oracles.h"
 #include "sim/record/run_end.h"
 
@@ -308,11 +307,6 @@ std::string rule_text(const Cause& cause, std::size_t width) {
                                      "intended, waive this rule: --known-failure {}",
                                      shell_quoted(cause.oracle)),
                          width);
-        if (const std::string_view other = rule_split_from(cause.oracle); !other.empty()) {
-            out += paragraph(
-                fmt::format("Add ': WORDS' of the message, or that also waives '{}'.", other),
-                width);
-        }
     }
     return out;
 }

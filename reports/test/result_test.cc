@@ -131,25 +131,6 @@ TEST(KnownFailure, CoversOnlyItsRuleAndTheFirstLine) {
     EXPECT_FALSE(crash.covers("crash", "last words\nits output:\nsignal 1 (Hangup)"));
 }
 
-TEST(KnownFailure, CoversTheWordsOfEarlierReleases) {
-    const auto covers = [](const std::string& words, const std::string& finding) {
-        return KnownFailure{.rule = "liveness", .message = words}.covers("liveness", finding);
-    };
-    const std::string silent = "the cluster answered no client operation within 5s";
-    EXPECT_TRUE(covers("the leader answered no client operation", silent));
-    EXPECT_TRUE(covers("leader answered no client operation within 5s", silent));
-    EXPECT_TRUE(covers("the cluster answered", silent));
-    EXPECT_FALSE(covers("leader answered no client operation within 6s", silent));
-    const std::string behind =
-        "server 2 has applied only up to 17; server 3 has applied only up to 0; server 1 leads "
-        "term 2, and has applied entry 20";
-    EXPECT_TRUE(covers("2 knows only that entry 17 is committed; server 3 does not know", behind));
-    EXPECT_TRUE(covers("and has committed entry 20", behind));
-    EXPECT_FALSE(covers("knows only that entry 1 is", behind));
-    EXPECT_TRUE(covers("the log of server 2 ends at 17 and that of the leader at 20",
-                       "server 2 has applied up to 17 and the leader up to 20"));
-}
-
 TEST(KnownFailure, MakesNoFailureOfALimit) {
     RunRecord record{.verdict = Verdict::Fail};
     record.findings = {finding("commit rule", Verdict::Pass, ""),

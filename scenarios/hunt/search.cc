@@ -152,7 +152,6 @@ std::optional<Error> Hunt::search(const HuntDisplay& display) {
                  display.progress(counts_);
                  lost_ |= !results_.add_runs(first_, counts_.passed + counts_.failed);
              }});
-    early_.release([&](RunOutcome outcome) { take(std::move(outcome), display); });
     lost_ |= !results_.add_runs(first_, counts_.passed + counts_.failed);
     display.clear();
     if (lost_) return results_.problem();
@@ -180,8 +179,6 @@ void Hunt::take(RunOutcome outcome, const HuntDisplay& display) {
     const Selected& scenario = scenarios_[outcome.task.file];
     record.scenario = scenario.name;
     accept_known_death(scenario.known, &record);
-    const SystemSetup& system = scenario.setup ? scenario.setup->system : runner_.engine().system();
-    if (early_.holds_back(scenario.known, &outcome, system)) return;
     limits_[outcome.task.file].add(record);
     if (!scenario.known.empty()) known_failures_.count({.file = scenario.file, .record = record});
     Overview::ScenarioRow& row = rows_[outcome.task.file];

@@ -18,7 +18,6 @@
 #include "scenarios/hunt/novelty.h"
 #include "scenarios/hunt/variations.h"
 #include "scenarios/reduce/trials.h"
-#include "scenarios/run/early_failures.h"
 #include "scenarios/run/runner.h"
 #include "scenarios/run/selection.h"
 
@@ -85,7 +84,6 @@ class Hunt {
     const Clock::time_point started_ = Clock::now();
     std::vector<RunTask> named_;  // the seeds that files name, until they are run
     VerdictCounts counts_;
-    EarlyFailures early_;
     KnownFailures known_failures_ = options_.known;
     std::vector<Overview::ScenarioRow> rows_;
     std::map<std::string, bool> follows_known_;  // by cause: in all runs of this search

@@ -34,9 +34,7 @@ bool Findings::take_if_known(const RuleAt& oracle, const std::string& message) {
     for (const KnownFailure& expected : expected_) {
         if (!expected.covers(oracle.id, message)) continue;
         is_known = true;
-        harm_is_known_ |= !precedes_harm(oracle.id, message);
-        // Whoever has declared a crash expects no consequences of it.
-        ends_run_ |= expected.ends_run || (expected.rule == kCrashRule && oracle.id != kCrashRule);
+        ends_run_ |= expected.ends_run;
         unsafe_ |= expected.ends_run && kind_of(oracle.id) == RuleKind::Safety;
         std::string site = site_of(oracle);
         const auto is_same = [&](const Finding& f) {
@@ -62,8 +60,6 @@ void Findings::report(const RuleAt& oracle, std::string message, std::vector<Fac
     const RuleKind kind = kind_of(oracle.id);
     if (kind == RuleKind::Conformance && !conformance_) return;
     if (take_if_known(oracle, message)) return;
-    const bool waits = !expected_.empty() && precedes_harm(oracle.id, message);
-    if (waits && waiting_) return;
     for (Fact& fact : facts) {
         if (fact.event == 0) fact.event = event_;
         subject.add(fact.subject);
@@ -72,22 +68,9 @@ void Findings::report(const RuleAt& oracle, std::string message, std::vector<Fac
     Finding finding{
         std::string(oracle.id), Verdict::Fail,      std::move(message), at_,        event_,
         std::move(facts),       std::move(subject), site_of(oracle),    oracle.step};
-    if (waits) {
-        waiting_ = std::move(finding);
-        return;
-    }
-    report_waiting();
-    keep(std::move(finding));
-}
-
-void Findings::report_waiting() {
-    if (waiting_ && !harm_is_known_) keep(std::exchange(waiting_, std::nullopt).value());
-}
-
-void Findings::keep(Finding finding) {
     ++count_;
     ends_run_ = true;
-    const bool of_safety = kind_of(finding.oracle) == RuleKind::Safety;
+    const bool of_safety = kind == RuleKind::Safety;
     const bool first_of_safety = of_safety && !std::exchange(unsafe_, true);
     if (!keeps(finding.oracle) && !first_of_safety) return;
     const auto is_lesser = [](const Finding& f) { return kind_of(f.oracle) != RuleKind::Safety; };

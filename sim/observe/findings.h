@@ -8,7 +8,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -129,12 +128,6 @@ class Findings {
     // The first finding of each known failure at each site. They have the verdict Pass.
     const std::vector<Finding>& known() const { return known_; }
     bool has_known(std::string_view oracle) const;
-    // While failures are expected, a finding that precedes its harm (known_failure.h) waits. It is
-    // dropped if one of them occurs, and otherwise reported by the next finding, or by this call.
-    void report_waiting();
-    bool has_dropped_one() const { return waiting_ && harm_is_known_; }
-    // Requires has_dropped_one().
-    const Finding& dropped() const { return waiting_.value(); }
     // True after a violation that is not known, or that is known to end the run.
     bool ends_run() const { return ends_run_; }
 
@@ -181,7 +174,6 @@ class Findings {
 
  private:
     bool keeps(std::string_view oracle) const;
-    void keep(Finding finding);
     bool take_if_known(const RuleAt& oracle, const std::string& message);
 
     Listener listener_;
@@ -190,8 +182,6 @@ class Findings {
     bool unsafe_ = false;
     bool ends_run_ = false;
     std::vector<KnownFailure> expected_;
-    std::optional<Finding> waiting_;
-    bool harm_is_known_ = false;
     std::vector<Finding> known_;
     std::vector<Finding> kept_;
     uint64_t count_ = 0;

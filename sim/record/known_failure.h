@@ -21,19 +21,8 @@ struct KnownFailure {
     // the message counts, because the others are states and logs, in which any words may occur. The
     // second line of a crash has its signal, so it counts too. "line 8" is no part of "line 80".
     // The message of a step may refer to another step, which does not make it that one's failure.
-    // The words that an earlier release had for the finding count, too.
     bool covers(std::string_view oracle, std::string_view text) const;
     friend bool operator==(const KnownFailure&, const KnownFailure&) = default;
 };
-
-// True for a finding of which an earlier release has reported only the later harm, under any rule.
-// So a known failure that occurs in the same run may be the same defect.
-bool precedes_harm(std::string_view oracle, std::string_view text);
-// Makes such a finding known, and says so in the checks of its run.
-void accept_early_finding(Finding* finding, std::vector<Check>* checks);
-
-// A rule whose findings a known failure of `rule` covers too, because of an earlier release; or
-// empty.
-std::string_view rule_split_from(std::string_view rule);
 
 }  // namespace wavetank

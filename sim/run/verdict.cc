@@ -305,7 +305,6 @@ RunRecord Simulation::Impl::finish() {
     record.checks = judge();
     record.timeline = timeline_.failure(setup_.story);
     judge_figures(&record);
-    findings_.report_waiting();
     record.scenario = setup_.name;
     record.seed = seed_;
     record.verdict = findings_.verdict();
@@ -315,10 +314,6 @@ RunRecord Simulation::Impl::finish() {
     add_checks_of(library_.get(), &record);
     add_checks_of(upgrade_.get(), &record);
     for (const Finding& known : findings_.known()) record.findings.push_back(known);
-    if (findings_.has_dropped_one()) {
-        record.findings.push_back(findings_.dropped());
-        accept_early_finding(&record.findings.back(), &record.checks);
-    }
     record.digest = world_.digest();
     record.ended = world_.now();
     const Figures of_scenario = until_operator_ ? *until_operator_ : figures();

@@ -62,19 +62,6 @@ TEST(Matrix, EveryTwoValuesOfDifferentFactorsMeet) {
     EXPECT_LE(std::ssize(rows) - of_log_files, 12);
 }
 
-// Reports of earlier releases name rows by their numbers.
-TEST(Matrix, LogFilesComeAfterTheRowsOfEarlierReleases) {
-    const std::vector<MatrixRow> rows = matrix_of(scenario());
-    ASSERT_EQ(rows.size(), 14U);
-    for (const MatrixRow& row : rows) {
-        EXPECT_EQ(row.setup.disk.storage == StorageKind::LogFiles, row.number > 11);
-    }
-    EXPECT_EQ(choices_of(rows[9]),
-              (std::vector<std::string>{"reads=lease", "forwarding=on", "window=8", "snapshots=3",
-                                        "writes=1", "encoded=no", "storage=sqlite",
-                                        "priorities=equal", "loss=0%"}));
-}
-
 TEST(Matrix, RowsAreNumberedNamedAndTheSameAgain) {
     const std::vector<MatrixRow> rows = matrix_of(scenario());
     const std::vector<MatrixRow> again = matrix_of(scenario());

@@ -22,7 +22,6 @@
 #include "reports/reproduction.h"
 #include "reports/stored/record_format.h"
 #include "scenarios/run/workers/isolated.h"
-#include "sim/record/known_failure.h"
 #include "sim/record/oracles.h"
 #include "sim/record/run_end.h"
 
@@ -219,7 +218,6 @@ TEST(WorkerPool, ThePlaceOfACrashIsDemangled) {
                                         .status = SIGSEGV,
                                         .place = "_ZN4Raft6appendEi (offset 0x4f)"});
     EXPECT_THAT(finding.message, testing::EndsWith(" in Raft::append (offset 0x4f)"));
-    EXPECT_TRUE((KnownFailure{"crash", "in _ZN4Raft6appendEi"}.covers("crash", finding.message)));
 }
 
 TEST(WorkerPool, APanicOfRustIsNamedByItsMessage) {

@@ -47,43 +47,15 @@ refused_request() {
     ends 0 "${run[@]}" --known-failure 'liveness: is not removed'
 }
 
-# The bug's first wrong step is an incomplete leader. In some seeds no harm follows.
+# The bug's first wrong step is an incomplete leader. A known failure of its harm does not cover that step.
 early_findings() {
-    local run=(run --swarm --jobs 1 --system "$systems/libstudent_with_bug.so" --end-at-known)
+    local run=(run --swarm --seeds 1..60 --jobs 1 --system "$systems/libstudent_with_bug.so" --end-at-known)
     local harm=(--known-failure 'durable quorum' --known-failure 'state machine safety' --known-failure liveness)
-    ends 0 "${run[@]}" "${harm[@]}" --seeds 1..60 --stop-on-failure --out failures
-    says 'did not check the first wrong step'
+    ends 1 "${run[@]}" "${harm[@]}"
+    says 'FAILED.*leader completeness'
+    ends 0 "${run[@]}" "${harm[@]}" --known-failure 'leader completeness' --out failures
+    says "^KNOWN 'leader completeness'"
     [[ -z $(find failures -mindepth 1) ]] || fail 'a run that passed has a folder'
-
-    # Without a run that shows the connection, it may be another bug.
-    local seed alone=
-    for seed in {1..60}; do
-        "$program" "${run[@]}" "${harm[@]}" --seed "$seed" >out 2>err || alone=$seed
-        [[ -z $alone ]] || break
-    done
-    says 'FAIL'
-    says 'leader completeness'
-    ends 1 "${run[@]}" --seeds "$alone" --known-failure 'state machine safety: other words'
-    ends 1 "${run[@]}" --seeds 1..60 --known-failure 'log matching' --known-failure liveness
-    says 'leader completeness'
-
-    # Another file explains it only if that has the same library, and a failure that this file knows too.
-    local file
-    knows() { printf 'known_failure { rule: "%s" ends_run: true }\n' "$@"; }
-    ends 1 "${run[@]}" --seeds 1..60 --out saved
-    cp -r "saved/swarm-seed-$alone" other_rule
-    knows 'log matching' liveness >>other_rule/scenario.textproto
-    for file in saved/*/scenario.textproto; do
-        knows 'durable quorum' 'state machine safety' liveness >>"$file"
-    done
-    cp -r "saved/swarm-seed-$alone" other_library
-    cp "$systems/libstudent_with_bug.so" other.so
-    sed -i 's|"[^"]*libstudent_with_bug.so"|"./other.so"|' other_library/scenario.textproto
-    ends 0 run saved --jobs 1
-    for file in other_rule other_library; do
-        ends 1 run saved "$file" --jobs 1
-        says 'leader completeness'
-    done
 }
 
 "$part"

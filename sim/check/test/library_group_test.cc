@@ -381,25 +381,23 @@ TEST_F(LibraryGroupTest, ALateAnswerToAnOlderWriteDemandsNoLess) {
     EXPECT_THAT(found(), ElementsAre(testing::StartsWith("read index")));
 }
 
-TEST_F(LibraryGroupTest, AKnownFailureThatDoesNotOccurHidesNothing) {
-    findings_.expect({{.rule = "commit rule", .ends_run = true}});
+TEST_F(LibraryGroupTest, AKnownFailureOfTheHarmDoesNotCoverItsFirstStep) {
+    findings_.expect({{.rule = "state machine safety"}});
     commit(1, {1});
     show(3, {.term = 2, .role = Role::Leader, .log = {2}});
-    EXPECT_FALSE(findings_.ends_run());
-    findings_.report_waiting();
+    EXPECT_TRUE(findings_.ends_run());
+    show(3, {.term = 2, .log = {2}, .commit = 1});
+    EXPECT_TRUE(findings_.has_known(kStateMachineSafety));
     EXPECT_THAT(found(), ElementsAre(testing::StartsWith("leader completeness")));
-    EXPECT_THAT(findings_.known(), IsEmpty());
 }
 
-TEST_F(LibraryGroupTest, AKnownFailureOfTheHarmCoversItsFirstStep) {
-    findings_.expect({{.rule = "durable quorum", .message = "server 3 commits another entry"}});
+TEST_F(LibraryGroupTest, TheFirstStepAndItsHarmCanBothBeKnown) {
+    findings_.expect({{.rule = "leader completeness"},
+                      {.rule = "state machine safety", .message = "server 3 commits another"}});
     commit(1, {1});
     show(3, {.term = 2, .role = Role::Leader, .log = {2}});
     show(3, {.term = 2, .log = {2}, .commit = 1});
-    findings_.report_waiting();
-    EXPECT_THAT(found(), IsEmpty());
-    EXPECT_TRUE(findings_.has_dropped_one());
-    EXPECT_TRUE(findings_.has_known(kStateMachineSafety));
+    EXPECT_EQ(findings_.verdict(), Verdict::Pass);
     show(2, {.term = 2, .log = {2}, .commit = 1});
     EXPECT_THAT(found(), ElementsAre(testing::HasSubstr("server 2 commits another entry")));
 }

@@ -102,9 +102,6 @@ TEST(StatusAnswers, AFalseNumberIsNoPolicy) {
     status.truth.commit = LogIndex(9);
     status.answer(encode(status.truth));
     EXPECT_TRUE(status.words().ends_with("commit index is 9; it is 0")) << status.words();
-    EXPECT_TRUE((KnownFailure{"status answers", "commit"}.covers(kReplyTruth, status.words())));
-    EXPECT_EQ(rule_split_from("status answers"), kReplyTruth);
-    EXPECT_FALSE(KnownFailure{"client requests"}.covers(kReplyTruth, status.words()));
 }
 
 }  // namespace

@@ -499,7 +499,7 @@ TEST(Simulation, ASnapshotThatCannotBeLoadedIsAFinding) {
     setup.timeline = {{.at = milliseconds(600), .action = Crash{.target = {TargetKind::Leader}}}};
     const Finding found = run_simulation(setup, 1).findings.at(0);
     EXPECT_TRUE(found.facts.at(0).what.ends_with("state machine refuses it")) << found.message;
-    EXPECT_TRUE((KnownFailure{"crash", "can_be_loaded"}.covers(found.oracle, found.message)));
+    EXPECT_EQ(found.oracle, kEqualsPrefix);
 }
 
 TEST(Simulation, AWrongRecoveryViolatesSafety) {

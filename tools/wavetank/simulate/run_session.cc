@@ -145,15 +145,6 @@ const std::string& RunSession::command_words(uint32_t file) {
 void RunSession::take(RunOutcome result) {
     const Selected& scenario = scenarios_[result.task.file];
     accept_known_death(scenario.known, &result.record);
-    const Verdict own_verdict = result.record.verdict;
-    const SystemSetup& system = scenario.setup ? scenario.setup->system : runner_.engine().system();
-    if (early_.holds_back(scenario.known, &result, system)) return;
-    const RunName name{scenario.name, result.task.seed};
-    if (result.record.verdict != own_verdict && writes_files_at_once(name)) {
-        remove_files_of_run(failure_folder(request_.out_directory, name));
-        std::error_code not_empty;
-        std::filesystem::remove(failure_folder(request_.out_directory, name), not_empty);
-    }
     limits_[result.task.file].add(result.record);
     if (request_.json_file.empty()) result.record.figures.clear();
     std::erase_if(result.record.checks,
@@ -586,7 +577,6 @@ int RunSession::run() {
     print_head();
     const bool merges = !request_.merged_directory.empty();
     const std::optional<Error> error = merges ? merge_runs() : make_runs();
-    early_.release([this](RunOutcome result) { take(std::move(result)); });
     progress_.clear();
     // After an interruption, some seeds are missing.
     while (!drawn_.empty()) print_next_drawn();

@@ -12,7 +12,6 @@
 #include "reports/result.h"
 #include "reports/session.h"
 #include "reports/stored/failure_folder.h"
-#include "scenarios/run/early_failures.h"
 #include "scenarios/run/explain.h"
 #include "scenarios/run/one_run.h"
 #include "scenarios/run/run_plan.h"
@@ -82,7 +81,6 @@ class RunSession {
     ProgressLine progress_;
     const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
     VerdictCounts counts_;
-    EarlyFailures early_;
     UnfinishedFailures unfinished_;
     std::string notes_;                              // about the files written
     std::optional<std::string> file_problem_;        // the first one with the files of a run

@@ -29,7 +29,7 @@ gives() {
 }
 gives saves_at_start 0 3 && is_silent_on 'wavetank_[a-z]'
 gives skips 1 && says 'CommandIndex 6 on applyCh, but 5 is next; it has last sent on applyCh in deliver .variants.go' && is_silent_on 'crashes in|worker'
-VARIANT=skips ends 0 run "$kit/snapshots.textproto" --system ./lib.so --known-failure 'crash: apply out of order'
+VARIANT=skips ends 0 run "$kit/snapshots.textproto" --system ./lib.so --known-failure 'tester: apply out of order'
 gives twice 1 && says 'CommandIndex 5 on applyCh, but 6 is next'
 gives loses 1 && says 'index 5 for a command, but it applies a <nil>'
 gives no_term 1 && says 'the first term is 1'
