@@ -22,26 +22,29 @@ build() {
     "$here/go/build.sh" "$here/$adapter" "$1.so" -tags bolt -ldflags "-w -X main.variant=bolt -X main.syncing=$2"
 }
 "$here/$library/repair.sh" "$work/repaired"
-GOPATH=$work/repaired build repaired on
-build unchanged on
+GOPATH=$work/repaired build repaired ''
+build unchanged ''
+build ext4 ext4
 build unsynced off
 
-# shows_bug SCENARIO SEEDS WORDS
+# shows_bug SCENARIO SEEDS WORDS [LIBRARY]. By default, the bug of lost_files cannot hide this one.
 shows_bug() {
-    ends 1 run "$here/$adapter/$1.textproto" --system ./unchanged.so --seeds "1..$2" --jobs 1 --stop-on-failure
+    ends 1 run "$here/$adapter/$1.textproto" --system "./${4:-ext4}.so" --seeds "1..$2" --jobs 1 --stop-on-failure
     says "$3"
     ends 0 run "$here/$adapter/$1.textproto" --system ./repaired.so --seeds "1..$2" --jobs 1
 }
+shows_bug lost_files 10 'two leaders|term of server . fell' unchanged
+ends 0 run "$here/$adapter/lost_files.textproto" --system ./ext4.so --seeds 1..10 --jobs 1
 if [[ $1 == etcd ]]; then
     shows_bug repeated_read 20 'linearizability: .* returned "old"'
     shows_bug removed_leader 10 'there is no leader'
     shows_bug lost_commit 10 'no leader 5s after'
     shows_bug ignored_candidate 60 'there is no leader'
-    ends 0 run "$here/$adapter/hung_voter.textproto" --system ./unchanged.so --seeds 1..10 --jobs 1
+    ends 0 run "$here/$adapter/hung_voter.textproto" --system ./ext4.so --seeds 1..10 --jobs 1
 else
     shows_bug hung_leader 20 'waits for a stalled disk'
 fi
-ends 0 run --swarm --system ./unchanged.so --seeds 1..5 --jobs 1 --check-determinism
+ends 0 run --swarm --system ./ext4.so --seeds 1..5 --jobs 1 --check-determinism
 for seed in {1..50}; do
     "$program" run --swarm --system ./unsynced.so --seed "$seed" >out 2>err || ! grep -q 'loses writes to' out || break
 done

@@ -74,3 +74,19 @@ func commitsChange(rd raft.Ready) bool {
 	return false
 }
 END
+# A server syncs the folder of each new name.
+change server.go 'if terr := fileutil.TouchDirAll(cfg.MemberDir())' \
+    'snap.SyncFolders(cfg.WALDir(), cfg.SnapDir(), cfg.MemberDir(), cfg.DataDir, path.Dir(cfg.DataDir)); &'
+change backend.go 'return openBackend(cfg), nil' 'snap.SyncFolders(cfg.SnapDir()); &'
+change api/snap/snapshotter.go 'err = pioutil.WriteAndSyncFile(spath, d, 0666)' '&; SyncFolders(s.dir)'
+change api/snap/db.go 'err = os.Rename(f.Name(), fn)' '&; SyncFolders(s.dir)'
+cat >>api/snap/db.go <<'END'
+
+func SyncFolders(paths ...string) {
+	for _, path := range paths {
+		if folder, err := os.Open(path); err != nil || folder.Sync() != nil || folder.Close() != nil {
+			panic("cannot sync " + path)
+		}
+	}
+}
+END

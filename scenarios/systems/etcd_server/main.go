@@ -26,7 +26,8 @@ import (
 	"go.uber.org/zap/zapcore"
 )
 
-// Set when this is built. "off" is etcd's --unsafe-no-fsync, so that crashes lose data.
+// Set when this is built. With "ext4", any sync stores all names. "off" adds etcd's --unsafe-no-fsync, so that crashes
+// lose data.
 var syncing string
 
 // etcd's default. The kit scales time to it, so etcd's fixed timeouts keep their proportions.
@@ -51,7 +52,7 @@ func init() {
 	wavetank.BeginRun = func() { newestMembers, hasSaved, wal.SegmentSizeBytes = members{}, map[int]bool{}, 0 }
 	wavetank.OwnSocketsAndFiles, wavetank.ElectionTimeoutMin = true, electionTimeout
 	wavetank.ReplacesUselessLeaders, wavetank.CompletesOrders = true, true
-	wavetank.JudgeDuringSyncs = true
+	wavetank.JudgeDuringSyncs, wavetank.ExactFolderSyncs = true, syncing == ""
 	wavetank.HoldUpPackages = []string{"go.etcd.io/etcd"}
 	wavetank.NoOldIDs = true // etcd remembers a removed member for ever
 	globalRand.rand = rand.New(wavetank.Random{})

@@ -13,7 +13,8 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb"
 )
 
-// Set when this is built. "off" switches Bolt's syncing off, so that crashes lose data.
+// Set when this is built. With "ext4", any sync stores all names. "off" also switches Bolt's syncing off, so that crashes
+// lose data.
 var syncing string
 
 type onBolt struct {
@@ -22,7 +23,10 @@ type onBolt struct {
 	shown *store
 }
 
-func init() { openDisk, wavetank.HoldUpPackages = openBolt, []string{"github.com/hashicorp/raft"} }
+func init() {
+	openDisk, wavetank.HoldUpPackages = openBolt, []string{"github.com/hashicorp/raft"}
+	wavetank.ExactFolderSyncs = syncing == ""
+}
 
 func openBolt(host *wavetank.Host) (*store, disk) {
 	const snapshotsKept = 2

@@ -106,3 +106,14 @@ change raft.go 'if entry.Index <= r.configurations.latestIndex' \
 # A leader tries again after an election timeout at the latest.
 change replication.go 'case <-time.After(backoff(failureWait, s.fail' 'case <-time.After(r.conf.HeartbeatTimeout): ; &'
 change replication.go 'case <-time.After(backoff(failureWait, fail' 'case <-time.After(r.conf.HeartbeatTimeout): ; &'
+# The store for snapshots syncs the folder of each new name. The one above its own also has Bolt's file.
+change file_snapshot.go '\/\/ Setup the store' 'syncFolder(base)'
+change file_snapshot.go 'if err := os.Rename(s.dir, newPath)' 'syncFolder(s.dir); &'
+cat >>file_snapshot.go <<'END'
+
+func syncFolder(path string) {
+	if folder, err := os.Open(path); err != nil || folder.Sync() != nil || folder.Close() != nil {
+		panic("cannot sync " + path)
+	}
+}
+END

@@ -145,7 +145,9 @@ func init() {
 		sharedFile = get(os.Create("real_log"))
 	}
 	wavetank.OwnSocketsAndFiles = name != "real_file" && name != "real_socket"
-	wavetank.ExactFolderSyncs = os.Getenv("EXACT") != ""
+	if os.Getenv("EXT4") != "" {
+		wavetank.ExactFolderSyncs = false
+	}
 	wavetank.BeginRun = func() { promised = promises{} }
 	wavetank.Start = func(host *wavetank.Host) wavetank.Server {
 		s := &server{}

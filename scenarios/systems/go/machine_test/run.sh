@@ -48,8 +48,8 @@ gives held_by_readers 0 1 "$crash"
 crashes='step { repeat { times: 90 step { after: "33ms" crash { target { servers: 2 } restart_after: "1ms" } } } }'
 gives crashes 0 2 "$crashes"
 gives moves 0 5 "$crashes"
-gives names 0 2 "$crashes"
-EXACT=yes gives names 1 1 "$crashes" && says 'a name is lost'
+EXT4=yes gives names 0 2 "$crashes"
+gives names 1 1 "$crashes" && says 'a name is lost'
 gives slow_start 0 3 "disk { write { constant: \"20ms\" } } $crashes"
 [[ ${3:-} != grpc ]] || gives grpc 0 3 'step { after: "10s" crash { target { servers: 2 } restart_after: "2s" } }'
 [[ -z $(find . -name 'done*' -o -name unsynced) ]] || fail "a simulated file is on the real disk"

@@ -16,7 +16,6 @@ type server struct {
 
 func init() {
 	wavetank.OwnSocketsAndFiles = true
-	wavetank.ExactFolderSyncs = true           // a crash may lose a new name until its folder is synced
 	wavetank.HoldUpPackages = []string{"main"} // where the swarm may delay goroutines, to find races
 	wavetank.Start = start
 }

@@ -21,8 +21,8 @@ import (
 var OwnSocketsAndFiles bool
 
 // ExactFolderSyncs, with OwnSocketsAndFiles, makes a new, renamed or removed name durable only by a Sync of its folder,
-// as fsync(2) says. Otherwise any Sync does that, as in ext4. Set it in an init function.
-var ExactFolderSyncs bool
+// as fsync(2) says. If an init function sets it to false, any Sync does that, as in ext4.
+var ExactFolderSyncs = true
 
 //go:linkname virtualCall syscall.virtualCall
 var virtualCall func(number uintptr, args [6]uintptr, low, high uintptr) (result int, isDone bool)
