@@ -28,15 +28,14 @@ void Backups::begin(const MakeBackup& backup, const Done& done) {
     parts_.agenda.at(parts_.world.now(), [this, done] { download(done); });
 }
 
-// A violation fails both its step and a safety rule. A known failure of either covers both.
+// A violation breaks a safety rule. Unless that is a known failure, it also fails its step.
 void Backups::end_step(const std::string& problem, const Done& done) {
     if (std::exchange(violation_, {}).empty()) return done(problem);
     const bool is_known = std::ranges::any_of(
         parts_.setup.known_failures,
         [&](const KnownFailure& known) { return known.covers(kBackupTruth, problem); });
-    const uint64_t before = parts_.findings.count();
     done(is_known ? "" : problem);
-    if (is_known || parts_.findings.count() > before) parts_.findings.report(kBackupTruth, problem);
+    parts_.findings.report(kBackupTruth, problem);
 }
 
 // The operator's commands are no input of a server. If one crashes, this is the last line before.

@@ -23,7 +23,6 @@ retry_loop() {
     # Only a failure that is not known is confirmed without the delay.
     ends 0 "${run[@]}" --known-failure 'liveness: the members did not become equal within 20s: 1 behind' --json result.json
     grep -Eq '"events": ?[0-9]{1,5}\b' result.json || fail 'the loop was not delayed'
-    ends 0 "${run[@]}" --known-failure 'progress: is there a loop?'
     # A written bound is judged on the scenario's own links.
     ends 1 "${run[@]}" --set liveness.caught_up_within=6s
     says '\(event 1[0-9]{5}\)'

@@ -399,7 +399,7 @@ TEST_F(LibraryGroupTest, TheFirstStepAndItsHarmCanBothBeKnown) {
     show(3, {.term = 2, .log = {2}, .commit = 1});
     EXPECT_EQ(findings_.verdict(), Verdict::Pass);
     show(2, {.term = 2, .log = {2}, .commit = 1});
-    EXPECT_THAT(found(), ElementsAre(testing::HasSubstr("server 2 commits another entry")));
+    EXPECT_THAT(found(), testing::Contains(testing::HasSubstr("server 2 commits another entry")));
 }
 
 }  // namespace

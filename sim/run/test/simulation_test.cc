@@ -508,10 +508,10 @@ TEST(Simulation, AWrongRecoveryViolatesSafety) {
     setup.workload.clients = 0;
     setup.timeline = {{.at = milliseconds(600), .action = Recover{.target = {TargetKind::Leader}}}};
     EXPECT_EQ(run_simulation(setup, 1).findings.at(0).oracle, kBackupTruth);
-    for (const char* rule : {"timeline", "backup truth"}) {
-        setup.known_failures = {{.rule = rule, .message = "cannot be loaded", .ends_run = true}};
-        EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass) << rule;
-    }
+    setup.known_failures = {{.rule = "timeline", .message = "cannot be loaded", .ends_run = true}};
+    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Fail);
+    setup.known_failures[0].rule = kBackupTruth;
+    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
 }
 
 }  // namespace

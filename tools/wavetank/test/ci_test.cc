@@ -445,9 +445,9 @@ TEST_F(CiTest, ARunGoesOnAfterABrokenSafetyRuleUnlessItIsToEnd) {
         step { restart { target { named: "voter" } } }
         step { after: "2s" wait {} })");
     const std::string known =
-        "run a.textproto --quiet --known-failure 'durable quorum' "
+        "run a.textproto --quiet --known-failure 'leader completeness' "
         "--system " WAVETANK_STUDENT_WITH_BUG;
-    EXPECT_THAT(real(known).out, HasSubstr("after a known failure: state machine safety: "));
+    EXPECT_THAT(real(known).out, HasSubstr("after a known failure: truncation: "));
     EXPECT_THAT(real(known + " --end-at-known").out,
                 AllOf(StartsWith("PASS"), HasSubstr("\nKNOWN ")));
 }
