@@ -36,21 +36,22 @@ gives real_log 0 1
 [[ ! -s real_log ]] || fail "a server has written to a real file"
 gives files 0 1
 gives storage 0 2 "$crash"
-gives mapping 0 4 "$crash"
-gives written_mapping 0 2 "$crash"
-gives old_mapping 0 1 "$crash"
-gives holes 0 2 "$crash"
+# The cases with EXT4 do not sync each folder.
+EXT4=yes gives mapping 0 4 "$crash"
+EXT4=yes gives written_mapping 0 2 "$crash"
+EXT4=yes gives old_mapping 0 1 "$crash"
+EXT4=yes gives holes 0 2 "$crash"
 gives file_locks 0 1
 gives listing 0 1
 gives polling 0 1
 gives own_locks 0 1 "$crash"
 gives held_by_readers 0 1 "$crash"
 crashes='step { repeat { times: 90 step { after: "33ms" crash { target { servers: 2 } restart_after: "1ms" } } } }'
-gives crashes 0 2 "$crashes"
-gives moves 0 5 "$crashes"
+EXT4=yes gives crashes 0 2 "$crashes"
+EXT4=yes gives moves 0 5 "$crashes"
 EXT4=yes gives names 0 2 "$crashes"
 gives names 1 1 "$crashes" && says 'a name is lost'
-gives slow_start 0 3 "disk { write { constant: \"20ms\" } } $crashes"
+EXT4=yes gives slow_start 0 3 "disk { write { constant: \"20ms\" } } $crashes"
 [[ ${3:-} != grpc ]] || gives grpc 0 3 'step { after: "10s" crash { target { servers: 2 } restart_after: "2s" } }'
 [[ -z $(find . -name 'done*' -o -name unsynced) ]] || fail "a simulated file is on the real disk"
 
