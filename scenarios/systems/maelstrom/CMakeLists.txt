@@ -9,12 +9,13 @@ add_custom_command(OUTPUT ${adapter} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build.s
 add_custom_target(maelstrom_adapter DEPENDS ${adapter})
 set(maelstrom_sources maelstrom_adapter ${adapter} node_time.c node_time.h node_threads.c node_threads.h)
 set(with_adapter ${CMAKE_COMMAND} -E env WAVETANK_MAELSTROM_ADAPTER=${adapter})
-# A program in this folder as systems/NAME.so.
+# A program as systems/NAME.so. A relative path begins in this folder.
 function(maelstrom_system name program)
+    cmake_path(ABSOLUTE_PATH program)
     set(library ${PROJECT_BINARY_DIR}/systems/${name}.so)
     set(build ${CMAKE_CURRENT_SOURCE_DIR}/build.sh)
     add_custom_command(OUTPUT ${library}
-        COMMAND ${with_adapter} ${build} ${library} ${CMAKE_CURRENT_SOURCE_DIR}/${program} ${ARGN}
+        COMMAND ${with_adapter} ${build} ${library} ${program} ${ARGN}
         DEPENDS ${build} ${maelstrom_sources}
         COMMENT "Building ${name}.so" VERBATIM)
     add_custom_target(${name}_system ALL DEPENDS ${library})
@@ -87,6 +88,12 @@ find_program(RUBY_PROGRAM ruby)
 if(RUBY_PROGRAM)
     maelstrom_system(maelstrom_ruby test/with_threads.rb)
     maelstrom_repeats(maelstrom_ruby)
+endif()
+find_program(NODE_PROGRAM node)
+if(NODE_PROGRAM)
+    maelstrom_system(maelstrom_node ${NODE_PROGRAM} ${CMAKE_CURRENT_SOURCE_DIR}/test/random_delays.cjs)
+    add_test(NAME maelstrom_node COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/test/one_client.textproto
+             --system ${PROJECT_BINARY_DIR}/systems/maelstrom_node.so --seed 1 --check-determinism)
 endif()
 find_program(JAVA_COMPILER javac)
 if(JAVA_COMPILER)

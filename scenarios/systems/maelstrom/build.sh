@@ -28,6 +28,8 @@ library=$(realpath -m "$1")
 program=$(command -v "$2") || { echo "$2 is no program" >&2; exit 1; }
 program=$(realpath -s "$program")
 shift 2
+# Without these options, no run of Node.js repeats.
+case ${program##*/} in node | nodejs) set -- --random-seed=1 --single-threaded "$@" ;; esac
 # Quotes a word for a shell.
 quoted() { printf "'%s' " "$(printf %s "$1" | sed "s/'/'\\\\''/g")"; }
 node=$(quoted "$program"; for word in "$@"; do
