@@ -32,7 +32,7 @@ extern "C" {
 #endif
 
 /* The oldest host that can run a library of this header. */
-#define WAVETANK_SYSTEM_VERSION 5
+#define WAVETANK_SYSTEM_VERSION 6
 
 /* Bytes that belong to whoever passes them. They are valid until the called function returns, or,
  * if they were returned, until the next call. They need not be aligned. */
@@ -132,14 +132,14 @@ struct wt_host {
     /* A line for the trace of the run (wavetank replay --narrate). */
     void (*log)(wt_host*, const char* line);
 
-    /* Since version 3: this server ends here because its disk has failed, or is damaged. What it
-     * does after this call has no effect, not even a crash: the call may then not return. The
-     * messages of the present event are lost. It is started again when the disk is repaired. With a
-     * sound disk, this call fails the run, unless you declare WT_STOPS_ON_PURPOSE. */
+    /* This server ends here because its disk has failed, or is damaged. What it does after this
+     * call has no effect, not even a crash: the call may then not return. The messages of the
+     * present event are lost. It is started again when the disk is repaired. With a sound disk,
+     * this call fails the run, unless you declare WT_STOPS_ON_PURPOSE. */
     void (*stop)(wt_host*);
 
-    /* Since version 5. These fail as `write` and `read` do, and then change nothing. If the file
-     * does not exist, they return WT_NO_FILE.
+    /* These fail as `write` and `read` do, and then change nothing. If the file does not exist,
+     * they return WT_NO_FILE.
      *
      * `rename` replaces the file `to`, if there is one. A creation, rename or removal is visible at
      * once, but durable only after `sync`. A crash keeps or loses each of them as a whole. Those of
@@ -153,12 +153,12 @@ struct wt_host {
      * list_files. */
     int (*list_files)(wt_host*, wt_bytes* names);
 
-    /* Since version 6, so read it with wt_run_random. It is the same for all servers and starts of
-     * a run. Draw from it the settings that must be equal in the whole cluster. */
+    /* It is the same for all servers and starts of a run. Draw from it the settings that must be
+     * equal in the whole cluster. */
     uint64_t run_random;
 
-    /* Since version 6, for a kit that declares WT_PASSES_SYSTEM_CALLS. It makes a call on this
-     * server's simulated Linux (docs/threads.md), and returns the result or a negative errno.
+    /* For a kit that declares WT_PASSES_SYSTEM_CALLS. It makes a call on this server's simulated
+     * Linux (docs/threads.md), and returns the result or a negative errno.
      *
      * After WT_CALL_WAITS, wavetank_synced is called with the token when the call may go on. Then
      * make it again. It must have no timeout. After WT_CALL_NOT_SIMULATED, `deed` may say what the
@@ -181,11 +181,11 @@ void wavetank_wake(void* server);
  * member. A client that gets no answer asks again, with a new `request`. */
 void wavetank_request(void* server, uint64_t request, wt_bytes command, int is_question);
 
-/* Instead of wavetank_request, for a whole key-value store with a state machine of its own (since
- * version 2). It does not call `apply`, `save` and `load`. Answer WT_READ with the value, and the
- * others with an empty text. Answer with {NULL, 0} if the key does not exist, or if WT_CAS finds
- * another value than `expected`. Any server may answer. The store gets an operation that writes
- * once: if it neither answers nor refuses, the client never learns the outcome. */
+/* Instead of wavetank_request, for a whole key-value store with a state machine of its own. It does
+ * not call `apply`, `save` and `load`. Answer WT_READ with the value, and the others with an empty
+ * text. Answer with {NULL, 0} if the key does not exist, or if WT_CAS finds another value than
+ * `expected`. Any server may answer. The store gets an operation that writes once: if it neither
+ * answers nor refuses, the client never learns the outcome. */
 enum { WT_READ = 1, WT_WRITE = 2, WT_CAS = 3 };
 typedef struct wt_operation {
     int kind;
@@ -276,9 +276,9 @@ void wavetank_order(void* server, uint64_t request, int order, uint32_t who);
  * it is a voter now. It stays one until WT_ADD promotes it, or WT_REMOVE removes it. */
 uint64_t wavetank_learners(void* server);
 
-/* Returns the orders that the library does not support, as a sum (since version 4). It never gets
- * them. Random faults leave them out, and a scenario that needs one ends as UNKNOWN. Without this
- * function it supports all.
+/* Returns the orders that the library does not support, as a sum. It never gets them. Random faults
+ * leave them out, and a scenario that needs one ends as UNKNOWN. Without this function it supports
+ * all.
  *
  * WT_NO_OLD_IDS: WT_ADD or WT_ADD_LEARNER for a server whose removal was ordered before.
  * WT_NO_TRANSFERS: WT_TRANSFER.
@@ -287,8 +287,8 @@ uint64_t wavetank_learners(void* server);
 enum { WT_NO_OLD_IDS = 1, WT_NO_TRANSFERS = 2, WT_NO_LEADER_REMOVAL = 4, WT_NO_DEMOTION = 8 };
 int wavetank_unsupported_orders(void);
 
-/* Returns the faults of disks that the library handles, as a sum (since version 3). Without this
- * function there are none.
+/* Returns the faults of disks that the library handles, as a sum. Without this function there are
+ * none.
  *
  * WT_DISK_ERRORS: each function for files can fail for some time. A failed `sync` loses some of the
  * writes before it for ever, also if a later one succeeds. So never acknowledge them. Renames and
@@ -311,18 +311,6 @@ void wavetank_sync_failed(void* server, uint64_t token);
  * It is only called for runs that people look at, so it must change nothing, and call no function
  * of the host. */
 void wavetank_describe(void* server, wt_bytes message, char* text, size_t size);
-
-/* For a kit that has files of its own on top of the host's. When a server crashes, the story of a
- * failure names the files whose changes were lost. This gives the path that the host's file `name`
- * has for the Raft. With NULL, it gives the paths of the files with writes that the kit still holds
- * in memory, one on each line. The rules are those of wavetank_describe, and it is not called for a
- * library with threads. */
-void wavetank_describe_file(void* server, const char* name, char* text, size_t size);
-
-/* Returns 0 if the adapter's transport has made this message by itself, as it makes an
- * acknowledgement. Such a message does not count for the first assumption of wavetank_look. It is
- * not called for a library with threads. */
-int wavetank_is_from_raft(wt_bytes message);
 
 /* Called when a run has failed because nothing goes on. If this server is in a deadlock, say why in
  * the first line, and where in the next ones. Otherwise leave the first line empty; the next ones
@@ -356,8 +344,8 @@ typedef struct wt_hold_ups {
      * goroutine has just unlocked that mutex, which makes this the likeliest place of a race. */
     void (*begin)(wt_host*, uint64_t number, const char* where, int is_gap);
     void (*end)(wt_host*, uint64_t number);
-    /* Since version 6 of the host. Unless it is 0, lower the share so that about this many places
-     * are chosen. It is set before `places` is, so that a kit can count its places first. */
+    /* Unless it is 0, lower the share so that about this many places are chosen. It is set before
+     * `places` is, so that a kit can count its places first. */
     uint32_t places_max;
     int after_unlocks; /* a goroutine may also wait after it has unlocked its last mutex */
 } wt_hold_ups;
@@ -420,9 +408,8 @@ static inline int64_t wt_elapsed(wt_host* h) {
 static inline uint64_t wt_random(wt_host* h) {
     return h->random(h);
 }
-/* An older host has no such number, and gives 0. */
 static inline uint64_t wt_run_random(const wt_host* h) {
-    return h->version >= 6 ? h->run_random : 0;
+    return h->run_random;
 }
 static inline void wt_wake_at(wt_host* h, int64_t when) {
     h->wake_at(h, when);

@@ -9,6 +9,7 @@
 #include "core/base/text.h"
 #include "scenarios/run/workers/isolated.h"
 #include "sim/library/system_library.h"
+#include "sim/loader/elf_file.h"
 #include "worker.pb.h"
 
 namespace wavetank {
@@ -19,6 +20,15 @@ worker::LoadedLibrary load_here(const std::string& path) {
     const auto library = SystemLibrary::load(path);
     if (!library.ok()) {
         loaded.set_error(library.error().message);
+        return loaded;
+    }
+    // Its transport's own messages would count as the Raft's, and so a correct Raft could fail.
+    if (!library.value()->has_threads() &&
+        ElfFile(path).exported("wavetank_is_from_raft") != nullptr) {
+        loaded.set_error(
+            fmt::format("'{}' exports wavetank_is_from_raft, which is not supported; rebuild it "
+                        "with the kit of this release, and without that function",
+                        path));
         return loaded;
     }
     const LibraryExports exports = library.value()->exports();
@@ -69,8 +79,7 @@ Result<SystemSetup> load_system(const LibraryPaths& paths) {
     if (first_passes != later_passes) {
         return Error{
             "--upgrade: the two libraries cannot share connections and files, because only one has "
-            "WT_PASSES_SYSTEM_CALLS. In Go, build both with the kit of this release, and with the "
-            "same OwnSocketsAndFiles"};
+            "WT_PASSES_SYSTEM_CALLS. In Go, build both with the same OwnSocketsAndFiles"};
     }
     system.value().upgrade = upgrade.value().library;
     system.value().exports = system.value().exports & upgrade.value().exports;

@@ -345,10 +345,7 @@ void LibraryServer::carry_out() {
             if (stops_) return;
             carry_out(acts_.front());
             const auto* send = std::get_if<SendMessage>(&acts_.front());
-            if (send != nullptr && !is_tcp(send->bytes)) {
-                has_sent_ |= library_->is_from_raft == nullptr ||
-                             library_->is_from_raft(bytes_of(send->bytes)) != 0;
-            }
+            has_sent_ |= send != nullptr && !is_tcp(send->bytes);
             const auto* sync = std::get_if<Sync>(&acts_.front());
             if (sync == nullptr || sync->token) continue;
             if (has_sent_) look_at_log();

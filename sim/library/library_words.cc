@@ -94,23 +94,10 @@ std::string LibraryServer::words_of_message(const std::string& bytes) {
 std::string LibraryServer::words_of_losses(const LibraryDisk::Losses& losses,
                                            std::vector<std::string> parts) {
     constexpr std::size_t kNamedMax = 4;
-    const auto ask = [this](const char* name) {
-        if (library_->describe_file == nullptr || !running() || was_left_) return std::string();
-        return text_from([&](char* text, std::size_t size) {
-            library_->describe_file(server_, name, text, size);
-        });
-    };
-    const auto path = [&](const std::string& name) {
-        const std::string own = ask(name.c_str());
-        return fmt::format("'{}'", printable(own.empty() ? name : own));
-    };
+    const auto path = [](const std::string& name) { return fmt::format("'{}'", printable(name)); };
     const auto add = [&](std::string part) {
         if (std::ranges::count(parts, part) == 0) parts.push_back(std::move(part));
     };
-    const std::string held = ask(nullptr);
-    for (const std::string_view line : lines_of(held)) {
-        if (!line.empty()) add(fmt::format("writes to '{}'", printable(std::string(line))));
-    }
     for (const std::string& name : losses.written) add("writes to " + path(name));
     for (const auto& [from, to] : losses.renames) {
         add(to ? fmt::format("the renaming of {} to {}", path(from), path(*to))

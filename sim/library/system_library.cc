@@ -43,9 +43,7 @@ const char* SystemLibrary::find_all(bool has_threads) {
     find("wavetank_describe", &describe);
     find("wavetank_deadlock", &deadlock);
     find("wavetank_traits", &traits);
-    if (!has_threads) find("wavetank_describe_file", &describe_file);
     if (!has_threads) find("wavetank_checks", &checks);
-    if (!has_threads) find("wavetank_is_from_raft", &is_from_raft);
     if (!has_threads) find("wavetank_hold_ups", &hold_ups);
     if (disk_faults != nullptr && synced != nullptr && sync_failed == nullptr) {
         missing = "wavetank_sync_failed";

@@ -46,11 +46,9 @@ class SystemLibrary {
     decltype(&wavetank_sync_failed) sync_failed = nullptr;
     decltype(&wavetank_destroy) destroy = nullptr;
     decltype(&wavetank_describe) describe = nullptr;
-    decltype(&wavetank_describe_file) describe_file = nullptr;
     decltype(&wavetank_deadlock) deadlock = nullptr;
     decltype(&wavetank_traits) traits = nullptr;
     decltype(&wavetank_checks) checks = nullptr;
-    decltype(&wavetank_is_from_raft) is_from_raft = nullptr;
     decltype(&wavetank_hold_ups) hold_ups = nullptr;
 
     // The functions for one start of a server. This object must outlive the result. A library with

@@ -8,14 +8,12 @@ if(NOT wavetank_IS_TOP_LEVEL)
 endif()
 # The crate has its own copy of the headers, so that it can be moved.
 set(crate DESTINATION share/wavetank/kits/rust COMPONENT library)
-install(FILES Cargo.toml lib.rs exports.rs guard.rs wavetank_system.rs
+install(FILES Cargo.toml build.rs lib.rs exports.rs guard.rs wavetank_system.rs
               ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h ${crate})
-install(FILES build.rs.in RENAME build.rs ${crate})
 install(DIRECTORY wavetank ${crate} PATTERN *.hpp EXCLUDE)
 
 # Systems that check what the kit promises, under random faults. They end the process if it does not hold.
-set(options_of_calls_in_order --set "step[10].expect={ metric: COMMIT max: 0 }")
-foreach(part calls calls_in_order calls_repeated journal)
+foreach(part calls calls_repeated journal)
     string(REGEX REPLACE "_.*" "" stem ${part})
     add_library(kit_${part} MODULE test/${stem}.c)
     set_target_properties(kit_${part} PROPERTIES C_STANDARD 99 C_EXTENSIONS OFF
@@ -23,9 +21,8 @@ foreach(part calls calls_in_order calls_repeated journal)
     target_include_directories(kit_${part} PRIVATE . ${PROJECT_BINARY_DIR}/library/include)
     target_compile_options(kit_${part} PRIVATE -Wall -Wextra -pedantic ${WAVETANK_WERROR_FLAG})
     add_test(NAME kit_${part} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/test/${stem}.textproto
-             --system $<TARGET_FILE:kit_${part}> --seeds 1..30 --jobs 1 ${options_of_${part}})
+             --system $<TARGET_FILE:kit_${part}> --seeds 1..30 --jobs 1)
 endforeach()
-target_compile_definitions(kit_calls_in_order PRIVATE RECONNECTS=0)
 target_compile_definitions(kit_calls_repeated PRIVATE REPEATS_ONE_IN=4)
 
 add_executable(kit_journal_calls test/journal_calls.c)

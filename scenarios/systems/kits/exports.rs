@@ -1,10 +1,10 @@
 //! The macro `export!`, and what its expansion needs. Only the simulator can make a value of a `Raw` type,
 //! so safe code cannot misuse the functions here.
 
-use crate::wavetank_system::{Bytes, ShownEntry, VERSION};
+use crate::wavetank_system::{Bytes, ShownEntry};
 use crate::{guard::Guard, AdminRequest, Check, Host, Operation};
 use std::cell::RefCell;
-use std::ffi::{CStr, CString};
+use std::ffi::CString;
 use std::os::raw::c_char;
 use std::panic::{catch_unwind, AssertUnwindSafe};
 use std::sync::Mutex;
@@ -49,7 +49,7 @@ macro_rules! export_function {
     (unsupported_admin_requests) => {
         $crate::export_function!(fn wavetank_unsupported_orders = unsupported_admin_requests);
     };
-    (start) => { $crate::export_function!(fn wavetank_create(host: RawHost) -> Option<Box<It>> { It::start(host) }); };
+    (start) => { $crate::export_function!(fn wavetank_create(host: RawHost) -> Box<It> { It::start(host) }); };
     (state) => { $crate::export_function!(fn wavetank_look(it: &It, state: &mut $crate::State) {
         *state = it.look(Trait::state)
     }); };
@@ -84,14 +84,6 @@ macro_rules! export_function {
     (deadlock) => { $crate::export_function!(fn wavetank_deadlock(it: &It, text: RawText, size: usize) {
         text.set(size, &it.look(Trait::deadlock))
     }); };
-    (describe_file) => {
-        $crate::export_function!(fn wavetank_describe_file(it: &It, name: RawText, text: RawText, size: usize) {
-            text.set(size, &it.look(|server| Trait::describe_file(server, name.get())))
-        });
-    };
-    (is_from_raft) => { $crate::export_function!(fn wavetank_is_from_raft(message: RawBytes) -> i32 {
-        <WavetankAdapter as Trait>::is_from_raft(message.get()).into()
-    }); };
     (checks) => { $crate::export_function!(fn wavetank_checks(checks: &mut RawChecks) -> usize {
         checks.set(<WavetankAdapter as Trait>::checks())
     }); };
@@ -107,9 +99,10 @@ pub fn or_abort<T>(work: impl FnOnce() -> T) -> T {
 pub struct Server<T>(Guard, RefCell<T>);
 
 impl<T: crate::Server> Server<T> {
-    pub fn start(RawHost(host): RawHost) -> Option<Box<Self>> {
-        let guard = (host.version() >= VERSION).then(|| Guard::new(host))?;
-        Some(Box::new(Server(guard, RefCell::new(guard.allow(|| T::start(guard.copy))))))
+    pub fn start(RawHost(host): RawHost) -> Box<Self> {
+        host.require_version();
+        let guard = Guard::new(host);
+        Box::new(Server(guard, RefCell::new(guard.allow(|| T::start(guard.copy)))))
     }
     pub fn event(&self, work: impl FnOnce(&mut T)) {
         self.0.allow(|| work(&mut self.1.borrow_mut()))
@@ -123,8 +116,9 @@ impl<T: crate::Server> Server<T> {
 pub struct ThreadedServer<T>(T);
 
 impl<T: crate::ThreadedServer> ThreadedServer<T> {
-    pub fn start(RawHost(host): RawHost) -> Option<Box<Self>> {
-        (host.version() >= VERSION).then(|| Box::new(ThreadedServer(T::start(host))))
+    pub fn start(RawHost(host): RawHost) -> Box<Self> {
+        host.require_version();
+        Box::new(ThreadedServer(T::start(host)))
     }
     pub fn event(&self, work: impl FnOnce(&T)) {
         work(&self.0)
@@ -188,9 +182,6 @@ impl RawEntry {
 pub struct RawText(*mut c_char);
 
 impl RawText {
-    pub fn get(&self) -> Option<&str> {
-        (!self.0.is_null()).then(|| unsafe { CStr::from_ptr(self.0) }.to_str().unwrap_or_default())
-    }
     /// The buffer is full of zeros, and the last one stays.
     pub fn set(self, size: usize, text: &str) {
         let fits = (0..size).rfind(|end| text.is_char_boundary(*end)).unwrap_or(0);

@@ -14,10 +14,6 @@ pub struct Guard {
     real: Host,
 }
 
-// wt_host of version 6.
-#[repr(C)]
-struct Copied(Functions, u64);
-
 thread_local!(static CALLED: Cell<Option<Guard>> = const { Cell::new(None) });
 
 fn real_host(copy: Me) -> Me {
@@ -45,7 +41,6 @@ macro_rules! guarded {
 impl Guard {
     pub fn new(real: Host) -> Guard {
         let mut functions = unsafe { *real.0 };
-        functions.version = functions.version.min(6);
         guarded! { functions:
             now() -> i64; elapsed() -> i64; random() -> u64; wake_at(when: i64); send(to: u32, message: Bytes);
             write(file: Name, offset: u64, data: Bytes) -> i32; truncate(file: Name, size: u64) -> i32;
@@ -55,8 +50,7 @@ impl Guard {
             rename(from: Name, to: Name) -> i32; remove(file: Name) -> i32; file_size(file: Name) -> i64;
             list_files(names: &mut Bytes) -> i32;
         }
-        let copy = Box::into_raw(Box::new(Copied(functions, real.run_random())));
-        Guard { copy: Host(copy.cast()), real }
+        Guard { copy: Host(Box::into_raw(Box::new(functions))), real }
     }
 
     /// The copy works meanwhile.

@@ -137,14 +137,6 @@ macro_rules! functions {
 /// Any other use fails the run.
 pub trait Server: Sized {
     functions!(mut);
-    /// The path that the Raft has for a file of the host; see `wavetank_describe_file`.
-    fn describe_file(&self, _name: Option<&str>) -> String {
-        String::new()
-    }
-    /// False if the adapter's transport has made this message, as it makes an acknowledgement.
-    fn is_from_raft(_message: &[u8]) -> bool {
-        true
-    }
     /// Called at the end of a run.
     fn checks() -> Vec<Check> {
         Vec::new()

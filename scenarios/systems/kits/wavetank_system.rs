@@ -2,19 +2,10 @@
 // Those headers describe what each function does. If the disk fails or is damaged, the server ends:
 // what it does after that has no effect.
 //
-// The crate `wavetank` (lib.rs) publishes the safe part of this file. An adapter can also use the file
-// alone, as a module. It then writes its own exports, and must keep the data of each `Bytes` alive.
-#![allow(dead_code)]
+// The crate `wavetank` (lib.rs) publishes the safe part of this file.
 
 use std::ffi::{c_void, CString};
 use std::os::raw::c_char;
-
-pub const VERSION: u32 = 5;
-
-pub const FOLLOWER: u32 = 0;
-pub const CANDIDATE: u32 = 1;
-pub const LEADER: u32 = 2;
-pub const WITNESS: u32 = 8;
 
 // For wavetank_order, wavetank_unsupported_orders, wavetank_disk_faults and wavetank_traits.
 pub const TRANSFER: i32 = 1;
@@ -55,20 +46,6 @@ impl Bytes {
         }
         unsafe { std::slice::from_raw_parts(self.data, self.size) }
     }
-}
-
-#[repr(C)]
-#[derive(Default)]
-pub struct State {
-    pub term: u64,
-    pub role: u32,
-    pub commit: u64,
-    pub applied: u64,
-    pub last: u64,
-    pub first: u64,
-    pub vote: u32,
-    pub voters: u64,
-    pub voters_index: u64,
 }
 
 // For wavetank_entry.
@@ -119,6 +96,7 @@ pub struct Functions {
     pub(crate) remove: extern "C" fn(Me, Name) -> i32,
     pub(crate) file_size: extern "C" fn(Me, Name) -> i64,
     pub(crate) list_files: extern "C" fn(Me, &mut Bytes) -> i32,
+    pub(crate) run_random: u64,
 }
 
 // As in C, a text ends at its first zero byte.
@@ -140,6 +118,9 @@ impl Host {
     }
     pub fn version(&self) -> u32 {
         self.get().version
+    }
+    pub(crate) fn require_version(&self) {
+        unsafe { wt_require_version(*self) }
     }
     pub fn id(&self) -> u32 {
         self.get().id
@@ -165,12 +146,9 @@ impl Host {
     pub fn random(&self) -> u64 {
         (self.get().random)(self.0)
     }
-    // The same number for all servers and starts of a run, or 0 with a host before version 6.
+    // The same number for all servers and starts of a run.
     pub fn run_random(&self) -> u64 {
-        if self.version() < 6 {
-            return 0;
-        }
-        unsafe { *self.0.add(1).cast() } // the member behind those of version 5
+        self.get().run_random
     }
     // Only for a server without Events.
     pub fn wake_after(&self, time: i64) {
@@ -277,6 +255,7 @@ struct RawStore {
 }
 
 extern "C" {
+    fn wt_require_version(host: Host);
     fn wt_election_timeout(host: Host) -> i64;
     fn wt_timers_open(host: Host) -> *mut c_void;
     fn wt_timers_close(timers: *mut c_void);
@@ -286,7 +265,6 @@ extern "C" {
 
     fn wt_calls_open(timers: *mut c_void) -> *mut c_void;
     fn wt_calls_close(calls: *mut c_void);
-    fn wt_calls_reconnect_on_failure(calls: *mut c_void);
     fn wt_calls_repeat_late(calls: *mut c_void, one_in: u32);
     fn wt_call(calls: *mut c_void, to: u32, request: Bytes, timeout: i64) -> u64;
     fn wt_answer(calls: *mut c_void, request: u64, reply: Bytes);
@@ -341,12 +319,6 @@ impl Sent {
     }
 }
 
-// For wavetank_describe: puts the words for the message into its `text`.
-pub fn describe(message: Bytes, text: *mut u8, size: usize, words: impl Fn(Sent) -> String) {
-    let words = words(Sent::of(message.get()));
-    unsafe { text.copy_from(words.as_ptr(), words.len().min(size - 1)) };
-}
-
 pub enum Call {
     // Pass `call` to Events::answer, now or later.
     Request { from: u32, call: u64, data: Vec<u8> },
@@ -378,10 +350,8 @@ impl Events {
         let mut name = 0;
         (unsafe { wt_timer_due(self.timers, &mut name) } != 0).then_some(name)
     }
-    // From now on, a failed call may be served after newer ones.
-    pub fn reconnect_on_failure(&mut self) {
-        unsafe { wt_calls_reconnect_on_failure(self.calls) }
-    }
+    // Changes nothing, because a failed call always ends its connection.
+    pub fn reconnect_on_failure(&mut self) {}
     // From now on, this server gets one request in `one_in` a second time, late.
     pub fn repeat_late(&mut self, one_in: u32) {
         unsafe { wt_calls_repeat_late(self.calls, one_in) }

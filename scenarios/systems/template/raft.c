@@ -87,12 +87,11 @@ static void handle_calls(server* s) {
 }
 
 void* wavetank_create(wt_host* host) {
-    if (host->version < WAVETANK_SYSTEM_VERSION) return NULL;
+    wt_require_version(host);
     server* s = calloc(1, sizeof *s);
     s->host = host;
     s->timers = wt_timers_open(host);
     s->calls = wt_calls_open(s->timers);
-    wt_calls_reconnect_on_failure(s->calls);
     s->store = wt_store_open(host, "store", WT_STOP_ON_ERROR);
     wait_for_leader(s);
     return s;

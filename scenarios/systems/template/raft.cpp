@@ -19,10 +19,7 @@ uint64_t term_in(wt::Bytes message) {
 
 class Raft : public wt::Server {
  public:
-    explicit Raft(wt_host* its_host) : Server(its_host) {
-        reconnect_on_failure();
-        wait_for_leader();
-    }
+    explicit Raft(wt_host* its_host) : Server(its_host) { wait_for_leader(); }
 
     // RequestVote. The reply is the term in which the vote is granted, or 0.
     void serve(uint32_t from, uint64_t call, wt::Bytes request) override {

@@ -118,7 +118,6 @@ wavetank::export! {
         fn start(host: Host) -> Raft {
             let (events, store) = (Events::new(host), Store::open(host, "store"));
             let mut server = Raft { host, events, store, role: Role::Follower, leader: 0, votes: 0 };
-            server.events.reconnect_on_failure();
             server.wait_for_leader();
             server
         }

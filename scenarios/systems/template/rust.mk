@@ -8,8 +8,8 @@ libraft.so:
 	$(CARGO) build --quiet --release --target-dir target
 	cp -fp target/release/libraft.so $@
 else
-libraft.so: $(wildcard *.rs kit/*.rs) wavetank_system.h $(wildcard wavetank/*.h wavetank/kit/*.h)
-	$(CC) -O2 -g -fPIC -I. -DWT_KIT= -include wavetank/kit.h -c -x c /dev/null -o kit.o
+libraft.so: $(wildcard *.rs kit/*.rs) $(wildcard kit/*.h kit/wavetank/*.h kit/wavetank/kit/*.h)
+	$(CC) -O2 -g -fPIC -Ikit -DWT_KIT= -include wavetank_system.h -include wavetank/kit.h -c -x c /dev/null -o kit.o
 	rustc $(RUST_OPTIONS) --crate-type rlib --crate-name wavetank kit/lib.rs
 	rustc $(RUST_OPTIONS) --crate-type cdylib --extern wavetank_kit=libwavetank.rlib -C link-arg=kit.o -o $@ raft.rs
 endif

@@ -70,11 +70,12 @@ std::string makefile(const SystemTemplate& chosen, const Program& program, bool 
 WAVETANK = {}
 {}
 {}
-test: libraft.so
-	$(WAVETANK) run election.textproto --system ./libraft.so --seeds 1..100
+# The library that is tested. For example: make test LIBRARY=libmine.so
+LIBRARY = libraft.so
+test: $(LIBRARY)
+	$(WAVETANK) run election.textproto --system ./$(LIBRARY) --seeds 1..100
 
 # For a Raft with a log. For example: make test-all OPTIONS='--seeds fresh'
-LIBRARY = libraft.so
 OPTIONS = --seeds 1..200
 test-all:
 	$(MAKE) -k test-any-raft test-swarm
@@ -151,9 +152,8 @@ Result<int> run_new(const Program& program, const Arguments& given) {
         path_word(given.words[1]), chosen->files.front().name);
     if (is_go) {
         program.out << fmt::format(
-            "For a Raft with goroutines, timers or mutexes, begin with {0}/goroutines/main.go\n"
-            "instead. It uses the kit for Go (docs/go.md):\n  make -C {0} test-goroutines\n"
-            "For one that uses packages net and os, begin with {0}/sockets/adapter.go:\n"
+            "For a Raft that uses packages net and os, begin with {0}/sockets/adapter.go\n"
+            "instead. It connects a whole Raft on net/rpc (docs/go.md):\n"
             "  make -C {0} test-sockets\n",
             path_word(given.words[1]));
     } else if (language != "c") {
@@ -179,8 +179,8 @@ default is first.textproto. An existing file is not replaced.
 'new system' writes a project into the new folder DIR: a Raft that can elect a
 leader, as a shared library, with a scenario that tests it. Continue from there,
 or replace it with your own Raft. The project uses the kit for its language:
-docs/kits.md, or docs/go.md for goroutines. In C++, Rust and Go, its folder
-'sockets' also has a whole Raft with its own sockets and files.
+docs/kits.md, or docs/go.md. In C++, Rust and Go, its folder 'sockets' also has
+a whole Raft with its own sockets and files.
 
 )"),
     row::option(option::kLanguage, "LANGUAGE", "c, cpp, rust or go"),

@@ -15,20 +15,18 @@ function(embed file)
     endif()
 endfunction()
 
-# A file of template/ or kits/ keeps its path below that folder, without the ending .in. The folders
+# A file of template/ or kits/ keeps its path below that folder. The folders
 # sockets_cpp and sockets_rust become sockets.
 macro(system_template language)
     string(APPEND lists "constexpr TemplateFile files_${language}[] = {\n")
     foreach(file ${ARGN} template/election.textproto)
         embed(${systems}/${file})
-        string(REGEX REPLACE "^(template|kits)/|\\.in$" "" name ${file})
+        string(REGEX REPLACE "^(template|kits)/" "" name ${file})
         string(REGEX REPLACE "^sockets_[a-z]+" sockets name ${name})
         string(APPEND lists "    {\"${name}\", ${constant}},\n")
     endforeach()
-    if(NOT ${language} STREQUAL go)  # the kit includes the header by its installed name
+    if(${language} MATCHES "^c")  # the kit includes the header by its installed name
         string(APPEND lists [[    {"wavetank/system.h", "#include \"../wavetank_system.h\"\n"},]] "\n")
-    endif()
-    if(${language} MATCHES "^c")
         embed(${PROJECT_SOURCE_DIR}/core/system/wavetank_threads.h)
         string(APPEND lists "    {\"wavetank/threads.h\", ${constant}},\n")
     endif()
@@ -49,9 +47,9 @@ system_template(cpp template/raft.cpp ${kit} kits/wavetank/kit.hpp ${asio})
 list(TRANSFORM kit REPLACE ^kits template/kit OUTPUT_VARIABLE crate)
 file(GLOB rust CONFIGURE_DEPENDS RELATIVE ${systems} ${systems}/template/kit/*.rs
      ${systems}/template/sockets_rust/*.rs ${systems}/template/sockets_rust/raft/*.rs)
-system_template(rust template/raft.rs template/Cargo.toml kits/build.rs.in kits/wavetank_system.rs ${kit}
-                ${crate} ${rust} template/kit/Cargo.toml template/kit/wavetank_system.h
+system_template(rust template/raft.rs template/Cargo.toml ${crate} ${rust}
+                template/kit/Cargo.toml template/kit/wavetank_system.h
                 template/sockets_rust/Cargo.toml template/sockets_rust/raft/Cargo.toml)
-system_template(go template/raft.go template/goroutines/main.go
+system_template(go template/goroutines/main.go
                 template/sockets/adapter.go template/sockets/raft.go template/sockets/storage.go)
 configure_file(system_templates.cc.in ${CMAKE_CURRENT_BINARY_DIR}/system_templates.cc @ONLY)

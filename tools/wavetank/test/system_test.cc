@@ -201,6 +201,12 @@ TEST_F(SystemTest, WhatIsNotPossibleIsSaid) {
     const Ended missing = wavetank("run --swarm", "./missing.so");
     EXPECT_EQ(missing.code, 64);
     EXPECT_THAT(missing.err, HasSubstr("cannot load './missing.so'"));
+    write("acks.c", "#include \"good/raft.c\"\nint wavetank_is_from_raft(void) { return 1; }\n");
+    ASSERT_EQ(run(WAVETANK_PROGRAM, "new system --language c " + folder_ + "/good").code, 0);
+    ASSERT_EQ(run("cd " + folder_ + " && cc", "-shared -fPIC -Igood acks.c -o acks.so").code, 0);
+    const Ended unsupported = wavetank("run --swarm", "./acks.so");
+    EXPECT_EQ(unsupported.code, 64);
+    EXPECT_THAT(unsupported.err, HasSubstr("rebuild it"));
     write("transfer.textproto", "story: \"x\" step { transfer {} }");
     const Ended needs = wavetank("run transfer.textproto", WAVETANK_STUDENT);
     EXPECT_EQ(needs.code, 64);

@@ -2,9 +2,6 @@
  * promises. */
 #include <wavetank/kit.h>
 
-#ifndef RECONNECTS
-#define RECONNECTS 1
-#endif
 #ifndef REPEATS_ONE_IN
 #define REPEATS_ONE_IN 0
 #endif
@@ -54,7 +51,6 @@ static void on_request(server* s, const wt_call_event* event) {
     }
     uint64_t* last = s->served[event->peer];
     if (last[0] == request[1] && last[1] > request[0]) {
-        wt_kit_require(RECONNECTS, "requests are out of order");
         wt_kit_require(made[request[0]].ended, "requests of one connection are out of order");
         ++overtaken;
         answer(s, event->call, request[0]);
@@ -125,7 +121,6 @@ void* wavetank_create(wt_host* host) {
     s->start = ++count;
     s->timers = wt_timers_open(host);
     s->calls = wt_calls_open(s->timers);
-    if (RECONNECTS) wt_calls_reconnect_on_failure(s->calls);
     wt_calls_repeat_late(s->calls, REPEATS_ONE_IN);
     wt_timer_set(s->timers, CALL, 0);
     return s;

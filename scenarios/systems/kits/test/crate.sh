@@ -22,6 +22,7 @@ program=./host
 ends 0
 ends 134 thread && says 'a Host is used'
 ends 134 'old host' && says 'a Host is used'
+ends 1 'low version' && says 'needs a newer wavetank'
 ends 134 panic && says 'on purpose'
 
 # rejects ERROR CODE

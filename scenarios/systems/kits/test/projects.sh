@@ -56,21 +56,21 @@ rust)
     sed -i 's/fn start(host: Host).*/&\n    try_wrappers(host);/' "my rust/raft.rs"
     grep -q 'try_wrappers(host);' "my rust/raft.rs" || fail "try_wrappers is not called"
     make -s -C "my rust" test CARGO=
-    cp "$here/own_exports.rs.in" "my rust/raft.rs"
-    same_as_c rust CARGO=
     need cargo
     rm -r "my rust"
     new rust
     same_as_c rust CARGO="cargo --offline"
     [ -f "my rust/target/release/libraft.so" ] || fail "cargo was not used"
-    cp "$here/own_exports.rs.in" "my rust/raft.rs"
-    same_as_c rust CARGO="cargo --offline"
     ;;
 go)
     need go
     new go
-    grep -q test-goroutines said || fail "the kit for goroutines is not offered"
-    make -s -C "my go" test-goroutines
+    make -s -C "my go" test test-goroutines
+    # It tests the file that the user is told to change.
+    grep -q goroutines/main.go said || fail "$(cat said)"
+    echo 'func init() { wavetank.Start = nil }' >>"my go/goroutines/main.go"
+    ! make -s -C "my go" test >ran 2>&1 || fail "make test passes without a Raft"
+    grep -q '^FAIL' ran || fail "$(cat ran)"
     ;;
 *) fail "unknown part '$2'" ;;
 esac

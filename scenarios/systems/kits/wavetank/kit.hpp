@@ -141,11 +141,8 @@ class Server {
         const Lock lock(mutex_);
         replies_.emplace(wt_call(calls_.get(), to, raw(request), timeout), std::move(done));
     }
-    // From now on, a failed call may be served after newer ones.
-    void reconnect_on_failure() {
-        const Lock lock(mutex_);
-        wt_calls_reconnect_on_failure(calls_.get());
-    }
+    // Changes nothing, because a failed call always ends its connection.
+    void reconnect_on_failure() {}
     // From now on, `serve` gets one request in `one_in` a second time, late.
     void repeat_late(uint32_t one_in) {
         const Lock lock(mutex_);
@@ -349,7 +346,7 @@ struct Events {
 // Exports the functions of system.h for a class whose constructor takes the wt_host*.
 #define WT_EXPORT_SERVER(Class)                                                            \
     void* wavetank_create(wt_host* host) {                                                 \
-        if (host->version < WAVETANK_SYSTEM_VERSION) return nullptr;                       \
+        wt_require_version(host);                                                          \
         wt::Server* server = new Class(host);                                              \
         wt::Events::end(*server);                                                          \
         return server;                                                                     \

@@ -17,7 +17,10 @@ var hosts = map[unsafe.Pointer]*Host{} // by the address of their state
 
 //export wavetank_create
 func wavetank_create(host *C.wt_host) unsafe.Pointer {
-	if host.version < C.WAVETANK_SYSTEM_VERSION || Start == nil {
+	if host.version < C.WAVETANK_SYSTEM_VERSION {
+		giveUp("this library needs a newer wavetank")
+	}
+	if Start == nil {
 		return nil
 	}
 	h := &Host{

@@ -107,12 +107,12 @@ var placesMax int64 // unless it is 0, about so many places are chosen
 func (h *Host) switchHoldUps() {
 	virtualBefore, virtualAfter, virtualStarts, placesMax = nil, nil, nil, 0
 	asked := C.wavetank_go_hold_ups
-	if asked != nil && h.host.version >= 6 {
+	if asked != nil {
 		placesMax = least(int64(asked.places_max), 1<<30)
 	}
 	if asked != nil && (asked.places != 0 || placesMax != 0) && HoldUpPackages != nil {
 		virtualBefore, virtualStarts, directory.asksForHoldUps = before, beforeStart, true
-		if h.host.version >= 6 && asked.after_unlocks != 0 {
+		if asked.after_unlocks != 0 {
 			virtualAfter = afterUnlock
 		}
 	}

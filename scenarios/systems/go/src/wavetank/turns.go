@@ -375,9 +375,6 @@ func beginRun(host *C.wt_host) {
 	virtualClaim, virtualRelease = claimLock, releaseLock
 	directory = runDirectory{firstPassed: map[uint64]uint64{}}
 	if OwnSocketsAndFiles {
-		if host.version < 6 {
-			giveUp("this kit needs a newer wavetank for OwnSocketsAndFiles")
-		}
 		virtualAssembly = func() { notSimulated("makes a system call in assembly code") }
 	}
 	if ShowsOnlyApplied {

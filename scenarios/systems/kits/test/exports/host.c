@@ -49,7 +49,7 @@ static void try_events(void* server) {
 }
 
 static void try_reports(void* server) {
-    char texts[4][20] = {{0}};
+    char texts[2][20] = {{0}};
     wt_state state = {0};
     wt_entry entry;
     const wt_check* checks = NULL;
@@ -62,11 +62,7 @@ static void try_reports(void* server) {
     assert(memcmp(entry.data.data, "the members, as entry 4", 23) == 0);
     wavetank_describe(server, wt_of("a", 1), texts[0], 5);
     wavetank_deadlock(server, texts[1], 20);
-    wavetank_describe_file(server, "log", texts[2], 20);
-    wavetank_describe_file(server, NULL, texts[3], 20);
     assert(same(texts[0], "1ä") && same(texts[1], "stuck"));
-    assert(same(texts[2], "Some(\"log\")") && same(texts[3], "None"));
-    assert(wavetank_is_from_raft(wt_of("", 0)) && !wavetank_is_from_raft(wt_of("a", 1)));
     assert(wavetank_disk_faults() == WT_DISK_DAMAGE && wavetank_traits() == WT_COMPLETES_ORDERS);
     assert(wavetank_unsupported_orders() == WT_NO_LEADER_REMOVAL);
     assert(wavetank_checks(&checks) == 2 && same(checks[0].what, "a"));
@@ -75,11 +71,14 @@ static void try_reports(void* server) {
 }
 
 int main(int count, char** arguments) {
-    wt_host host = {.version = 4, .id = 3, .reply = keep_reply, .log = keep_line};
-    assert(wavetank_create(&host) == NULL);
-    host.version = 5;
+    wt_host host = {.version = WAVETANK_SYSTEM_VERSION,
+                    .id = 3,
+                    .reply = keep_reply,
+                    .log = keep_line,
+                    .run_random = 7};
+    if (count > 1 && same(arguments[1], "low version")) --host.version;
     wavetank_destroy(wavetank_create(&host));
-    assert(same(logged, "start 3 0"));
+    assert(same(logged, "start 3 7"));
     void* server = wavetank_create(&host);
     if (count > 1) wavetank_receive(server, 1, wt_of(arguments[1], strlen(arguments[1])));
     try_events(server);

@@ -47,8 +47,6 @@ wavetank::export! {
         fn learners(&self) -> u64 { 1 << 40 }
         fn describe(&self, message: &[u8]) -> String { format!("{}äö", message.len()) }
         fn deadlock(&self) -> String { "stuck".into() }
-        fn describe_file(&self, name: Option<&str>) -> String { format!("{name:?}") }
-        fn is_from_raft(message: &[u8]) -> bool { message.is_empty() }
         fn disk_faults() -> i32 { wavetank::DISK_DAMAGE }
         fn unsupported_admin_requests() -> i32 { wavetank::NO_LEADER_REMOVAL }
         fn traits() -> i32 { wavetank::COMPLETES_ADMIN_REQUESTS }

@@ -21,6 +21,13 @@ static inline void wt_kit_require(int holds, const char* otherwise) {
     abort();
 }
 
+/* Call it first in wavetank_create. Ends the run as UNKNOWN if the host is too old. */
+WT_KIT void wt_require_version(const wt_host* host) {
+    if (host->version >= WAVETANK_SYSTEM_VERSION) return;
+    fputs("wavetank cannot go on: this library needs a newer wavetank\n", stderr);
+    exit(1);
+}
+
 static inline void* wt_kit_resize(void* old, size_t size) {
     void* memory = realloc(old, size > 0 ? size : 1);
     wt_kit_require(memory != NULL, "out of memory");

@@ -4,8 +4,8 @@
  *    callee has restarted. A failed call may have been served, or may still be.
  *  - The callee gets a request at most once, also across its restarts, unless it has called
  *    wt_calls_repeat_late.
- *  - It gets the requests of one start of a caller in their order; failed ones may be missing.
- *    After wt_calls_reconnect_on_failure, a failed call may be served after newer ones.
+ *  - It gets the requests of one start of a caller in their order. But a failed call ends its
+ *    connection, as over TCP, so it may be missing, or be served after newer ones.
  *  - The caller gets the replies in the order in which they were given.
  *
  * A request is sent again until it is answered, so answer each one. The first call to a server
@@ -50,7 +50,7 @@ typedef struct wt_kit_packet {
      * real start. */
     uint64_t number;
     wt_bytes data;
-    uint64_t connection; /* of a request; release 0.2.0 does not send it */
+    uint64_t connection; /* of a request; 0 is not sent */
 } wt_kit_packet;
 
 /* The calls of one start of a caller to one callee, as one of the two sees them. */
@@ -87,7 +87,6 @@ typedef struct wt_calls {
     wt_kit_call *made, *got; /* the oldest first */
     int64_t round;           /* in a loop over wt_calls_next: when it began; otherwise 0 */
     wt_buffer message, shown;
-    int reconnects;
     uint32_t repeats_one_in;
     wt_kit_call* repeats; /* requests that are shown again at their `deadline` */
 } wt_calls;
@@ -100,10 +99,9 @@ WT_KIT wt_calls* wt_calls_open(wt_timers* timers) {
     return calls;
 }
 
-/* From now on, a failed call of this server ends its connection, as with most clients over TCP.
- * Only the requests of one connection keep their order. Some bugs show only in this way. */
+/* Changes nothing, because a failed call always ends its connection. */
 WT_KIT void wt_calls_reconnect_on_failure(wt_calls* calls) {
-    calls->reconnects = 1;
+    (void)calls;
 }
 
 /* From now on, this server gets one request in `one_in` a second time, up to four election timeouts
@@ -279,8 +277,7 @@ static inline int wt_kit_next_outcome(wt_calls* calls, wt_call_event* event) {
         event->call = call->call;
         wt_kit_show(calls, call, event);
         if (event->kind == WT_CALL_REPLY) call->link->replies = call->reply;
-        if (calls->reconnects && event->kind == WT_CALL_FAILED &&
-            call->connection == call->link->connection) {
+        if (event->kind == WT_CALL_FAILED && call->connection == call->link->connection) {
             ++call->link->connection;
         }
         wt_kit_call* later = call->next;

@@ -114,7 +114,6 @@ static inline int wt_kit_recover(wt_journal* journal) {
 /* Reads the file, which need not exist, drops a torn end, and waits for a sync. The journal also
  * uses the file's name with ".new". */
 WT_KIT wt_journal* wt_journal_open(wt_host* host, const char* file, int on_error) {
-    wt_kit_require(host->version >= 5, "a journal needs a newer Wavetank (system.h 5)");
     wt_journal* journal = (wt_journal*)wt_kit_zeros(sizeof *journal);
     journal->host = host;
     journal->on_error = on_error;
