@@ -8,8 +8,9 @@ if(NOT wavetank_IS_TOP_LEVEL)
 endif()
 # The crate has its own copy of the headers, so that it can be moved.
 set(crate DESTINATION share/wavetank/kits/rust COMPONENT library)
-install(FILES Cargo.toml build.rs lib.rs exports.rs guard.rs wavetank_system.rs
+install(FILES Cargo.toml lib.rs exports.rs guard.rs wavetank_system.rs
               ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h ${crate})
+install(FILES build.rs.in RENAME build.rs ${crate})
 install(DIRECTORY wavetank ${crate} PATTERN *.hpp EXCLUDE)
 
 # Systems that check what the kit promises, under random faults. They end the process if it does not hold.

@@ -1,4 +1,5 @@
 // A store of one node, which answers after a random time. Only with a fixed Math.random does a seed repeat.
+/* eslint-disable @typescript-eslint/no-require-imports -- the loading of an ES module does not repeat */
 const { stdin, stdout } = require("node:process");
 const { createInterface } = require("node:readline");
 const { setTimeout } = require("node:timers");
