@@ -499,7 +499,7 @@ TEST(Simulation, ASnapshotThatCannotBeLoadedIsAFinding) {
     setup.timeline = {{.at = milliseconds(600), .action = Crash{.target = {TargetKind::Leader}}}};
     const Finding found = run_simulation(setup, 1).findings.at(0);
     EXPECT_TRUE(found.facts.at(0).what.ends_with("state machine refuses it")) << found.message;
-    EXPECT_TRUE((KnownFailure{"crash", "can_be_loaded"}.covers(found.oracle, found.message)));
+    EXPECT_EQ(found.oracle, kEqualsPrefix);
 }
 
 TEST(Simulation, AWrongRecoveryViolatesSafety) {
@@ -508,10 +508,10 @@ TEST(Simulation, AWrongRecoveryViolatesSafety) {
     setup.workload.clients = 0;
     setup.timeline = {{.at = milliseconds(600), .action = Recover{.target = {TargetKind::Leader}}}};
     EXPECT_EQ(run_simulation(setup, 1).findings.at(0).oracle, kBackupTruth);
-    for (const char* rule : {"timeline", "backup truth"}) {
-        setup.known_failures = {{.rule = rule, .message = "cannot be loaded", .ends_run = true}};
-        EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass) << rule;
-    }
+    setup.known_failures = {{.rule = "timeline", .message = "cannot be loaded", .ends_run = true}};
+    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Fail);
+    setup.known_failures[0].rule = kBackupTruth;
+    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
 }
 
 }  // namespace
