@@ -45,7 +45,8 @@ void check_clients(const Block& file, const Setup& setup) {
                         return parse_command_template(text).value().kind == Call::Kind::Watch;
                     });
     const uint64_t clients = lanes * (watches ? 2 : 1) + extra;
-    const uint64_t links = uint64_t{Clients::positions(workload, extra)} * setup.servers;
+    const uint64_t positions = Clients::positions(workload, extra);
+    const uint64_t links = (positions - Clients::status_lines(workload)) * setup.servers;
     const uint64_t bytes = bytes_of_values(workload, setup.servers, lanes);
     if (clients > kClientsMax) {
         refuse_clients(
@@ -54,6 +55,10 @@ void check_clients(const Block& file, const Setup& setup) {
                         "the limit is {}",
                         clients, watches ? ", their watches" : "",
                         extra > 0 ? ", those of steps" : "", kClientsMax));
+    } else if (positions + setup.servers > UINT16_MAX) {
+        refuse_clients(file, {"lanes", "count"},
+                       fmt::format("the servers and clients need {} addresses; the limit is {}",
+                                   positions + setup.servers, UINT16_MAX));
     } else if (links > kLinksMax) {
         refuse_clients(file, {"lanes", "count"},
                        fmt::format("{} servers and the lanes of all clients need {} links; the "
@@ -106,10 +111,14 @@ void check_sizes(const Block& file, const Setup& setup) {
     check_clients(file, setup);
     check_initial_logs(file, setup);
     check_steps(file, setup);
-    if (!setup.processor || setup.processor->input <= kInputMax) return;
-    file.child("processor")
-        .error("input", fmt::format("input is {}; the limit is {}",
-                                    to_string(setup.processor->input), to_string(kInputMax)));
+    if (!setup.processor) return;
+    for (const auto& [field, time] :
+         {std::pair("input", setup.processor->input), {"sync", setup.processor->sync}}) {
+        if (time <= kInputMax) continue;
+        file.child("processor")
+            .error(field, fmt::format("{} is {}; the limit is {}", field, to_string(time),
+                                      to_string(kInputMax)));
+    }
 }
 
 }  // namespace wavetank

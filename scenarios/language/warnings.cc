@@ -166,15 +166,19 @@ Duration fastest_operation(const Setup& setup, const std::vector<PossibleLeader>
     return fastest + median_time(setup.client_network.latency) * 2;
 }
 
-void warn_of_clients(const WorkloadSetup& clients, Duration operation,
-                     std::vector<std::string>* warnings) {
+void warn_of_clients(const Setup& setup, Duration operation, std::vector<std::string>* warnings) {
+    const WorkloadSetup& clients = setup.workload;
+    // A patient client waits for as long as it gets the status of its server in time.
+    const Duration silence = clients.patient && setup.system.can().shows_core
+                                 ? median_time(setup.client_network.latency) * 2
+                                 : operation;
     const auto too_short = [&](const char* effect, const char* field, Duration timeout) {
         warnings->push_back(fmt::format("{}: an operation takes {}, and clients.{} is {}", effect,
                                         rounded(operation), field, to_string(timeout)));
     };
     if (operation >= clients.operation_timeout) {
         too_short("clients get no answer", "operation_timeout", clients.operation_timeout);
-    } else if (operation >= clients.request_timeout) {
+    } else if (silence >= clients.request_timeout) {
         too_short("clients repeat every request", "request_timeout", clients.request_timeout);
     }
     const int64_t lanes = int64_t{clients.clients} * clients.lanes + clients.readers;
@@ -199,7 +203,7 @@ std::vector<std::string> setup_warnings(const Setup& setup) {
     warn_of_elections(setup, leaders, &warnings);
     const WorkloadSetup& clients = setup.workload;
     if (clients.clients + clients.readers == 0) return warnings;
-    warn_of_clients(clients, fastest_operation(setup, leaders, times), &warnings);
+    warn_of_clients(setup, fastest_operation(setup, leaders, times), &warnings);
     return warnings;
 }
 

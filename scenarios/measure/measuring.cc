@@ -94,23 +94,8 @@ bool limits_bandwidth(const Setup& setup) {
     return setup.network.bytes_per_second > 0 || setup.client_network.bytes_per_second > 0 ||
            setup.disk.bytes_per_second > 0 || std::ranges::any_of(setup.links, limits) ||
            std::ranges::any_of(setup.disks, limits) ||
-           (setup.processor && setup.processor->bytes_per_second > 0);
-}
-
-// True if writes arrive faster than a disk commits them one by one, as it does without a processor.
-bool writes_queue_at_disks(const Setup& setup) {
-    const auto median = [](const Latency& time) { return LatencySampler(time).sample(1ULL << 63); };
-    Duration write = median(setup.disk.write);
-    for (const DiskSetup& own : setup.disks) write = std::max(write, median(own.quality.write));
-    const WorkloadSetup& load = setup.workload;
-    const OperationMix& mix = load.mix;
-    const int64_t lanes = int64_t{load.clients} * load.lanes;
-    if (setup.processor || lanes < 2 || mix.put + mix.append + mix.cas + mix.erase == 0)
-        return false;
-    if (load.rate > 0) return write > seconds(1) / static_cast<int64_t>(load.rate);
-    const Duration travel =
-        (median(setup.network.latency) + median(setup.client_network.latency)) * 2;
-    return write > (median(load.think) + travel + write) / lanes;
+           (setup.processor &&
+            (setup.processor->bytes_per_second > 0 || setup.processor->reply_bytes_per_second > 0));
 }
 
 }  // namespace
@@ -145,11 +130,6 @@ std::optional<Error> Measuring::add_cells(const MeasureRequest& request, LoadedS
             cell.warnings.emplace_back(
                 "the size of values costs no time, because links and disks have no "
                 "bytes_per_second");
-        }
-        if (engine.system().empty() && writes_queue_at_disks(setup.value())) {
-            cell.warnings.emplace_back(
-                "each disk commits one write at a time; with processor {} it commits all pending "
-                "writes together, as on a real server");
         }
         if (const std::string need = engine.need_of(setup.value()); !need.empty()) {
             cell.not_run_because = "the scenario needs " + need;

@@ -246,7 +246,9 @@ uint32_t carried_value_bytes(const Setup& setup) {
         limit(own.quality.bytes_per_second, own.quality.queue_bytes_max);
     limit(setup.disk.bytes_per_second);
     for (const DiskSetup& own : setup.disks) limit(own.quality.bytes_per_second);
-    if (setup.processor) limit(setup.processor->bytes_per_second);
+    const ProcessorQuality processor = setup.processor.value_or(ProcessorQuality());
+    limit(processor.bytes_per_second);
+    limit(processor.reply_bytes_per_second);
     return static_cast<uint32_t>(bytes / 4);
 }
 

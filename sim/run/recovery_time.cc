@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sim/kernel/bandwidth.h"
+#include "sim/network/network.h"
 
 namespace wavetank {
 namespace {
@@ -20,11 +21,16 @@ Duration turns_of_exchange(const Setup& setup) {
     if (!setup.processor) return {};
     const WorkloadSetup& clients = setup.workload;
     const uint64_t inputs = setup.servers + clients.clients * clients.lanes + clients.readers;
-    Duration turn = largest_latency(setup.processor->turn) +
-                    setup.processor->input * static_cast<int64_t>(inputs);
-    if (const uint64_t rate = setup.processor->bytes_per_second; rate > 0) {
-        turn = turn + transfer_time(inputs * std::max(clients.value_bytes, 64U), rate);
+    const ProcessorQuality& processor = *setup.processor;
+    Duration turn = largest_latency(processor.turn) + processor.sync +
+                    processor.input * static_cast<int64_t>(inputs);
+    for (const uint64_t rate : {processor.bytes_per_second, processor.reply_bytes_per_second}) {
+        const uint64_t bytes = inputs * (clients.value_bytes + kMessageHeadBytes);
+        if (rate > 0) turn = turn + transfer_time(bytes, rate);
     }
+    // It may wait for a turn of each server that shares its core.
+    if (processor.shared_cores > 0)
+        turn = turn * int64_t{(setup.servers - 1) / processor.shared_cores + 1};
     return turn * 8;
 }
 

@@ -37,6 +37,12 @@ std::unique_ptr<SystemLibrary> loaded(const std::string& path, uint64_t seed) {
     std::abort();
 }
 
+// A patient client asks for the status of servers, and trusts a leader to step down when it must.
+Setup with_possible_clients(Setup setup) {
+    setup.workload.patient &= setup.system.can().shows_core;
+    return setup;
+}
+
 StormWatch::Cluster storm_cluster_of(const Setup& setup) {
     StormWatch::Cluster cluster{setup.servers, setup.options.heartbeat_interval};
     for (const OptionsSetup& own : setup.server_options) {
@@ -51,7 +57,7 @@ StormWatch::Cluster storm_cluster_of(const Setup& setup) {
 }  // namespace
 
 Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& options)
-    : setup_(setup),
+    : setup_(with_possible_clients(setup)),
       library_(loaded(setup.system.library, seed)),
       upgrade_(loaded(setup.system.upgrade, ~seed)),
       seed_(seed),
@@ -64,7 +70,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
              : setup.oracles             ? &judge_
                                          : nullptr,
              options.trace),
-      clients_(world_, setup.workload, extra_clients_for(setup.timeline),
+      clients_(world_, setup_.workload, extra_clients_for(setup.timeline),
                setup.oracles ? &judge_ : nullptr, probe_timeout(setup)),
       timeline_({world_,
                  agenda_,

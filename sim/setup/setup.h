@@ -126,7 +126,7 @@ struct Setup {
     std::vector<MessageFault> message_faults;
     DiskQuality disk;
     std::vector<DiskSetup> disks;
-    // Of all servers. Without it an input takes no time, and each one is handled alone.
+    // Of all servers. Nothing if inputs take no time; then each one is handled alone.
     std::optional<ProcessorQuality> processor;
     std::vector<ClockSetup> clocks;
     // This number of entries was applied before the run and is in a snapshot. Logs continue after

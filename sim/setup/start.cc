@@ -99,10 +99,14 @@ void set_distances(const Setup& setup, Network* network) {
     const Regions& regions = setup.regions;
     if (regions.all.empty()) return;
     std::vector<std::size_t> places;
+    const uint32_t lines = network->endpoints() - Clients::status_lines(setup.workload);
+    const auto client_at = [&](uint32_t end) {
+        return end >= lines ? end - lines + 1
+                            : Clients::number_at(setup.workload, end - setup.servers);
+    };
     for (uint32_t end = 0; end < network->endpoints(); ++end) {
         places.push_back(end < setup.servers ? regions.of_server(ServerId(end + 1))
-                                             : regions.of_client(Clients::number_at(
-                                                   setup.workload, end - setup.servers)));
+                                             : regions.of_client(client_at(end)));
         for (uint32_t server = 0; server < std::min(end, setup.servers); ++server) {
             const Duration time = regions.one_way(places[server], places[end]);
             network->set_distance({server, end}, time);

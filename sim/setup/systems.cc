@@ -93,7 +93,7 @@ void leave_out_impossible_parts(Setup* setup) {
     setup->processor.reset();  // a library gets its inputs one by one anyway
     setup->past_entries = 0;
     setup->initial.clear();
-    setup->beyond_limit = setup->workload.patient = false;
+    setup->beyond_limit = false;
     std::erase_if(setup->timeline,
                   [&](const Step& step) { return is_unmet(needs_of(step, *setup)); });
     setup->system.faults_left_out.clear();  // nobody has asked for them

@@ -55,8 +55,7 @@ bool Meter::has_leader() {
 
 Meter::Totals Meter::totals() const {
     const RunCounts& counts = world_.counts();
-    Totals totals{.answers = clients_.counts().ok,
-                  .elections = counts.elections_won,
+    Totals totals{.nanos = nanos_of(world_.now() - Instant()),
                   .messages = counts.messages_sent,
                   .bytes = counts.payload_bytes_sent + counts.messages_sent * kMessageHeadBytes,
                   .commits = commit_};
@@ -66,6 +65,26 @@ Meter::Totals Meter::totals() const {
         if (node.running()) totals.commits = std::max(totals.commits, node.facts().commit.value());
     }
     return totals;
+}
+
+void Meter::end_busy_time() {
+    if (!busy_since_) return;
+    const Totals now = totals();
+    for (const auto count :
+         {&Totals::nanos, &Totals::messages, &Totals::bytes, &Totals::syncs, &Totals::commits})
+        busy_.*count += now.*count - std::min(now.*count, (*busy_since_).*count);
+    busy_since_.reset();
+}
+
+uint64_t Meter::elections() const {
+    return std::max(world_.counts().elections_won, elections_at_begin_) - elections_at_begin_;
+}
+
+// True if leaving out the measured time until now hides no failure. A client that looks for the
+// leader may have to try each server.
+bool Meter::was_calm() const {
+    return leaderless_ == Duration{} && had_leader_ && unanswered_ == 0 && elections() == 0 &&
+           outage().length() <= setup_.workload.request_timeout * world_.servers();
 }
 
 void Meter::look() {
@@ -79,14 +98,22 @@ void Meter::look() {
         if (now >= Instant{} + setup_.measure.warmup) begin();
     }
     looks_ = takes_all_ || !is_warm_;
-    if (!began_ || is_warm_ || !have_found_leader(setup_, clients_)) return;
-    is_warm_ = true;
-    // The time until now counts as warm-up, unless that would hide a failure. A client that looks
-    // for the leader may have to try each server.
-    const bool was_calm = leaderless_ == Duration{} && had_leader_ && unanswered_ == 0 &&
-                          totals().elections == at_begin_.elections &&
-                          outage().length() <= setup_.workload.request_timeout * world_.servers();
-    if (was_calm) begin();
+    if (!began_) return;
+    if (!is_warm_ && have_found_leader(setup_, clients_)) {
+        is_warm_ = true;
+        if (was_calm()) begin();
+    }
+    if (!takes_all_) return;
+    if (!busy_since_ && !clients_.idle()) busy_since_ = totals();
+    if (!has_answer_ && clients_.counts().ok > 0) {
+        has_answer_ = true;
+        // Clients that have found no leader at the start pause before they ask again.
+        const Outages::Span search = clients_.counts().first_search;
+        if (busy_since_ && !is_disturbed_ && setup_.workload.rate == 0 && was_calm())
+            busy_since_->nanos +=
+                nanos_of(std::max(search.to, *began_) - std::max(search.from, *began_));
+    }
+    if (clients_.idle()) end_busy_time();
 }
 
 void Meter::on_step(const Step& step) {
@@ -115,8 +142,11 @@ void Meter::on_step(const Step& step) {
 
 void Meter::begin() {
     began_ = world_.now();
-    at_begin_ = totals();
-    at_begin_.elections = std::max<uint64_t>(at_begin_.elections, 1);  // the first one never counts
+    answers_at_begin_ = clients_.counts().ok;
+    elections_at_begin_ =
+        std::max<uint64_t>(world_.counts().elections_won, 1);  // not the first one
+    busy_ = {};
+    busy_since_.reset();
     reads_ = writes_ = {};
     for (const char* kind : {"read_max", "write_max"}) peaks_.erase(kind);
     if (!is_disturbed_ || setup_.measure.warmup == Duration{}) return;
@@ -174,16 +204,14 @@ void Meter::on_end(uint32_t client, bool answered) {
     note_peak(operation.is_read ? "read_max" : "write_max", latency);
 }
 
-void Meter::record_costs(const Totals& now) {
+void Meter::record_costs() {
     record("leaderless", leaderless_);
-    values_["elections"].record((now.elections - std::min(now.elections, at_begin_.elections)) *
-                                kMillion);
+    values_["elections"].record(elections() * kMillion);
     // The messages and syncs of real servers are not counted here.
-    if (now.commits <= at_begin_.commits || !setup_.system.can().simulated) return;
-    const uint64_t commits = now.commits - at_begin_.commits;
-    values_["messages_per_commit"].record(millionths(now.messages - at_begin_.messages, commits));
-    values_["bytes_per_commit"].record(millionths(now.bytes - at_begin_.bytes, commits));
-    values_["syncs_per_commit"].record(millionths(now.syncs - at_begin_.syncs, commits));
+    if (busy_.commits == 0 || !setup_.system.can().simulated) return;
+    values_["messages_per_commit"].record(millionths(busy_.messages, busy_.commits));
+    values_["bytes_per_commit"].record(millionths(busy_.bytes, busy_.commits));
+    values_["syncs_per_commit"].record(millionths(busy_.syncs, busy_.commits));
 }
 
 // Operations that were due, but have not begun, count with the time that they have waited. Their
@@ -224,14 +252,16 @@ void Meter::stop(const Step* cut_short) {
                "; set a longer duration";
     }
     if (!takes_all_) return;
+    end_busy_time();
     const Duration time = *ended_ - began_.value_or(*ended_);
-    record("measured_time", time);
+    record("measured_time", busy_.nanos > 0 ? busy_.nanos : nanos_of(time));
     if (time == Duration{}) return;
-    const Totals now = totals();
-    values_["throughput"].record(
-        millionths(now.answers - at_begin_.answers, nanos_of(time), nanos_of(seconds(1))));
+    if (busy_.nanos > 0) {
+        const uint64_t answers = clients_.counts().ok - answers_at_begin_;
+        values_["throughput"].record(millionths(answers, busy_.nanos, nanos_of(seconds(1))));
+    }
     if (setup_.workload.rate > 0) record_backlog(clients_.backlog());
-    if (setup_.system.can().shows_state) record_costs(now);
+    if (setup_.system.can().shows_state) record_costs();
 }
 
 void Meter::record_latencies(const std::string& kind, const FigureHistogram& latencies) {
@@ -256,7 +286,7 @@ FigureValues Meter::take() {
     }
     record_latencies("read", reads_);
     record_latencies("write", writes_);
-    if (values_.contains("throughput")) {
+    if (began_ && *began_ < *ended_) {
         values_["unanswered"].record(unanswered_ * kMillion);
         record("outage", outage().length());
     }

@@ -4,7 +4,7 @@
 // The measured time begins after the warm-up, with the first leader or the first fault, and ends
 // with the faults. As in `wavetank bench`, the throughput counts the answers that arrive in this
 // time. The latencies are those of the operations that were due in it, also if they end later or
-// get no answer.
+// get no answer. Rates leave out the time in which the clients are idle.
 #pragma once
 
 #include <cstdint>
@@ -56,10 +56,8 @@ class Meter final : public OperationTimer {
     void on_end(uint32_t client, bool answered) override;
 
  private:
-    // Since the start of the run.
     struct Totals {
-        uint64_t answers = 0;
-        uint64_t elections = 0;
+        uint64_t nanos = 0;
         uint64_t messages = 0;
         uint64_t bytes = 0;
         uint64_t syncs = 0;
@@ -76,10 +74,14 @@ class Meter final : public OperationTimer {
     bool has_leader();
     bool is_last_fault_fresh() const;
     Totals totals() const;
+    // Adds what has happened since `busy_since_` to `busy_`.
+    void end_busy_time();
+    uint64_t elections() const;
+    bool was_calm() const;
     void begin();
     void note_peak(const std::string& figure, uint64_t value);
     void record_backlog(Duration backlog);
-    void record_costs(const Totals& now);
+    void record_costs();
     void record_latencies(const std::string& kind, const FigureHistogram& latencies);
 
     const Setup& setup_;
@@ -100,7 +102,11 @@ class Meter final : public OperationTimer {
     std::optional<Instant> ended_;
     uint64_t last_event_ = 0;  // of the measured time
     bool is_warm_ = false;     // the clients have found the leader
-    Totals at_begin_;
+    uint64_t answers_at_begin_ = 0;
+    uint64_t elections_at_begin_ = 0;
+    std::optional<Totals> busy_since_;  // nothing while the clients are idle
+    Totals busy_;                       // of the measured time until then, without idle time
+    bool has_answer_ = false;
     uint32_t leader_ = 0;  // position of the last one
     uint64_t commit_ = 0;  // the highest of any leader
     bool had_leader_ = false;

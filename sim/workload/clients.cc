@@ -54,8 +54,8 @@ Client::Client(Clients& owner, uint32_t position, SharedSession& shared, Kind ki
                session_options(owner.world_, owner.setup_, position,
                                kind.is_probe ? owner.probe_timeout_ : Duration())),
       fiber_(stacks_of_thread(), [this] { live(); }) {
-    if (Clients::Process* process = owner.process_at(position))
-        patient_.emplace(process->patience, static_cast<Host&>(*this));
+    if (Clients::is_patient(owner.setup_, position))
+        patient_.emplace(owner.process_at(position)->patience, static_cast<Host&>(*this));
     if (owner.setup_.commands.empty()) return;
     text_.emplace(owner.setup_, owner.world_.chance(), position, kind.reads_only);
 }
@@ -73,6 +73,7 @@ void Client::send(ServerId to, const ClientRequest& request) {
 // The observer learns where the request is meant to go, even if it is kept back.
 void Client::send_in_turn(ServerId to, const ClientRequest& request, Duration patience,
                           Instant give_up) {
+    asked_at_ = now();
     if (!patient_) return send(to, request);
     if (owner_.observer_ != nullptr) owner_.observer_->on_ask(position_, to, request);
     if (std::exchange(request_, request.request) != request.request) inbox_.clear();
@@ -94,8 +95,8 @@ void Client::refuse(ReplyStatus status, ServerId leader) {
 }
 
 void Client::ask_status(ServerId server, bool) {
-    const uint32_t line = Clients::first_status_line(owner_.setup_) +
-                          Clients::number_at(owner_.setup_, position_) - 1;
+    const uint32_t line =
+        owner_.first_status_line() + Clients::number_at(owner_.setup_, position_) - 1;
     const uint64_t number = ++owner_.process_at(position_)->questions;
     owner_.world_.request(line, server, {ClientId(line + 1), number, RequestKind::Status});
 }
@@ -276,7 +277,7 @@ void Client::live() {
 }
 
 void Client::carry_out_drawn(Instant due) {
-    ++operations_;
+    if (++operations_ == owner_.setup_.operations_max) --owner_.unfinished_;
     Call call = draw();
     if (call.kind == Call::Kind::Watch) {
         if (owner_.watch(position_, call)) return;
@@ -367,6 +368,7 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, PendingNotes
         ++owner_.counts_.writes_ok;
         if (auto& hold_ups = owner_.world_.hold_ups()) hold_ups->after_first_write = false;
     }
+    if (ok && owner_.counts_.ok == 1) owner_.counts_.first_search = {began, asked_at_};
     if (ok) owner_.count_answer(began, answered_in_, entry);
     owner_.outages_.on_end(ok, now(), owner_.world_.counts().events);
     if (!call.read_only()) owner_.write_outages_.on_end(ok, now(), owner_.world_.counts().events);
@@ -411,11 +413,12 @@ Clients::Clients(World& world, const WorkloadSetup& setup, uint32_t extra, Clien
       think_(setup.think),
       backoff_(setup.backoff),
       observer_(observer),
-      clients_(positions(setup, extra)) {
+      unfinished_(first_watcher(setup)),
+      clients_(positions(setup, extra) - status_lines(setup)) {
     // Smaller sizes of the servers shrink the clients' window, too.
     const uint64_t burst_bytes = PatientProcess::Window::kBurstBytes *
                                  world.node(0).options().sizes.burst_bytes / Sizes().burst_bytes;
-    for (uint32_t line = first_status_line(setup); line < first_extra(setup); ++line)
+    for (uint32_t line = 0; line < status_lines(setup); ++line)
         processes_.push_back({PatientProcess(burst_bytes)});
     std::size_t position = 0;
     for (uint32_t client = 0; client < setup.clients; ++client) {
@@ -452,7 +455,8 @@ Client& Clients::add(std::size_t position, Client::Kind kind, SharedSession& sha
 }
 
 Clients::Process* Clients::process_at(uint32_t position) {
-    return is_patient(setup_, position) ? &processes_[number_at(setup_, position) - 1] : nullptr;
+    if (position >= first_status_line()) return &processes_[position - first_status_line()];
+    return position < first_extra(setup_) ? &processes_[number_at(setup_, position) - 1] : nullptr;
 }
 
 void Clients::start() {
@@ -463,7 +467,6 @@ void Clients::start() {
 
 uint32_t Clients::number_at(const WorkloadSetup& setup, uint32_t position) {
     if (position >= first_extra(setup)) return 1;
-    if (position >= first_status_line(setup)) return position - first_status_line(setup) + 1;
     position %= first_watcher(setup);
     if (position < first_reader(setup)) return position / setup.lanes + 1;
     return setup.clients + position - first_reader(setup) + 1;
@@ -580,12 +583,13 @@ bool Clients::read_back() {
 }
 
 void Clients::on_reply(uint32_t client, ClientReply reply) {
-    Process* const process = process_at(client);
+    Process* const process = setup_.patient ? process_at(client) : nullptr;
     if (process == nullptr) return clients_[client]->on_reply(std::move(reply));
     const ServerId from = world_.reply_sender();
-    if (observer_ != nullptr) observer_->on_heard(number_at(setup_, client), from, reply);
+    const uint32_t number = number_at(setup_, process->lanes.front()->position());
+    if (observer_ != nullptr) observer_->on_heard(number, from, reply);
     process->patience.on_reply(from, reply, world_.now());
-    if (client < first_status_line(setup_)) {
+    if (client < first_status_line()) {
         clients_[client]->on_reply(std::move(reply));
     } else {
         // A lane that runs may add its watcher.
@@ -596,7 +600,7 @@ void Clients::on_reply(uint32_t client, ClientReply reply) {
 
 void Clients::on_timer(uint32_t client, uint32_t token) {
     clients_[client]->on_timer(token);
-    if (Process* const process = process_at(client)) process->patience.resume_due(world_.now());
+    if (is_patient(setup_, client)) process_at(client)->patience.resume_due(world_.now());
 }
 
 }  // namespace wavetank

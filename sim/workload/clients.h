@@ -9,8 +9,8 @@
 // extra clients is opened as early as possible. So if a timeline sends a command to a certain
 // server, the command is the next message that this server gets from them.
 //
-// With WorkloadSetup::patient, the lanes and watchers of a client form a process. It asks servers
-// for their status from a position of its own, as a real one does over its second connection.
+// The lanes and watchers of a client form a process, and share its link to each server. A patient
+// one asks for the status from a position of its own, as a real one does on its second connection.
 #pragma once
 
 #include <cstdint>
@@ -172,6 +172,7 @@ class Client final : public ClientTransport, private PatientLane::Host {
     uint64_t invoked_ = 0;     // drawn and extra operations
     std::string command_before_;
     uint64_t request_ = 0;      // the number of the last one
+    Instant asked_at_;          // for that request, the last time
     uint64_t answered_in_ = 0;  // the event in which a server sent the answer to it
     Duration patience_;         // see Extra; zero after the first wait
     Attempt attempt_;
@@ -192,14 +193,21 @@ class Clients final : public ClientPort {
         uint64_t writes_ok = 0;  // a part of `ok`
         bool last_was_given_up = false;
         std::optional<Instant> newest_answered = {};  // when that operation began
+        // Until then, the first operation that was answered had to look for the leader.
+        Outages::Span first_search = {};
     };
 
     // The number of clients that a world needs for this workload and `extra` extra clients.
     static uint32_t positions(const WorkloadSetup& setup, uint32_t extra) {
-        return first_extra(setup) + extra + 1;
+        return first_extra(setup) + extra + 1 + status_lines(setup);
+    }
+    // The last positions, one for each client and reader.
+    static uint32_t status_lines(const WorkloadSetup& setup) {
+        return setup.clients + setup.readers;
     }
     // The number of the scenario's client or reader at this position, from 1. A watcher has that of
-    // its client, and the extra clients and the probe have that of the first one.
+    // its client, and the extra clients and the probe have that of the first one. Not for a
+    // status line.
     static uint32_t number_at(const WorkloadSetup& setup, uint32_t position);
     static bool is_patient(const WorkloadSetup& setup, uint32_t position) {
         return setup.patient && position < first_extra(setup);
@@ -250,6 +258,8 @@ class Clients final : public ClientPort {
     uint64_t answers_since(std::size_t mark) const { return counts_.ok - marks_[mark].earlier; }
     // True if no operation is open.
     bool quiet() const { return counts_.open == 0; }
+    // True if, in addition, the workload is stopped or has sent all its operations.
+    bool idle() const { return quiet() && (!running_ || unfinished_ == 0); }
 
     const History& history() const { return history_; }
     const Counts& counts() const { return counts_; }
@@ -268,25 +278,22 @@ class Clients final : public ClientPort {
  private:
     friend class Client;
     // The order of the positions: the lanes of the first client, of the second client, and so on;
-    // the readers; the watchers of all these; the status lines of patient processes; the extra
-    // clients; the probe.
+    // the readers; the watchers of all these; the extra clients; the probe; the status lines.
     static uint32_t first_reader(const WorkloadSetup& setup) { return setup.clients * setup.lanes; }
     static uint32_t first_watcher(const WorkloadSetup& setup) {
         return first_reader(setup) + setup.readers;
     }
-    static uint32_t first_status_line(const WorkloadSetup& setup) {
+    static uint32_t first_extra(const WorkloadSetup& setup) {
         const bool watchers = !setup.commands.empty() || !setup.watches.never();
         return first_watcher(setup) * (watchers ? 2 : 1);
     }
-    static uint32_t first_extra(const WorkloadSetup& setup) {
-        return first_status_line(setup) + (setup.patient ? setup.clients + setup.readers : 0);
-    }
+    uint32_t first_status_line() const { return static_cast<uint32_t>(clients_.size()); }
     struct Process {
         PatientProcess patience;
         std::vector<Client*> lanes = {};
         uint64_t questions = 0;
     };
-    // Null if the client at this position is not patient.
+    // Null for an extra client and the probe.
     Process* process_at(uint32_t position);
     Client& add(std::size_t position, Client::Kind kind, SharedSession& shared);
     // Returns false if the watcher of the client at this position still waits.
@@ -307,6 +314,7 @@ class Clients final : public ClientPort {
     OperationTimer* timer_ = nullptr;
     Instant warm_at_;
     uint64_t scheduled_ = 0;  // with a rate: the operations that were taken or left out
+    uint32_t unfinished_;     // lanes and readers that have not drawn their last operation
     History history_;
     Counts counts_;
     Outages outages_;
@@ -322,7 +330,7 @@ class Clients final : public ClientPort {
     bool probe_answered_ = false;
     std::set<std::string> unread_;  // the queries of read_back
     std::deque<SharedSession> sessions_;
-    std::deque<Process> processes_;  // of patient clients and readers
+    std::deque<Process> processes_;  // of the clients and readers
     SharedSession* session_of_extra_ = nullptr;
     std::optional<TextGenerator> extra_text_;
     // By position. Null for a watcher or an extra client that was not needed yet.

@@ -81,9 +81,9 @@ struct WorkloadSetup {
     Duration keep_alive{};  // time until an idle session is kept alive; zero: it may expire
     // The system need not take commands with values of `value_bytes` (sim/run/service_probe.h).
     bool size_may_be_refused = false;
-    // Each client and reader is like a real process (core/client/patience.h): its lanes share the
-    // bandwidth of one link to each server, and they learn of lost messages.
-    bool patient = false;
+    // Each client and reader waits like a real process (core/client/patience.h), and learns of lost
+    // messages. Otherwise it repeats a request after each `request_timeout`.
+    bool patient = true;
 };
 
 // The memory that padded values take after this number of operations: the history has each one, and

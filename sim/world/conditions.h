@@ -18,15 +18,19 @@ namespace wavetank {
 // The time that a node needs for its inputs. It works in turns, as a real server does: a turn takes
 // all inputs that wait, and their output leaves together at its end.
 struct ProcessorQuality {
-    Latency turn{.kind = LatencyKind::Constant, .base = microseconds(20)};
-    Duration input = microseconds(2);
+    Latency turn{.kind = LatencyKind::Constant};
+    Duration input = {};
     uint64_t bytes_per_second = 0;  // of the payloads in its inputs; 0: unlimited
     // Above zero: a turn also takes the inputs that arrive while it lasts, until it has this many
     // bytes. Zero: it takes all that wait when it begins.
     uint64_t turn_bytes_max = 0;
+    Duration sync = {};  // in addition, for the input which says that a write is durable
+    uint64_t reply_bytes_per_second = 0;  // 0: unlimited
+    uint32_t shared_cores = 0;            // of all nodes together; zero: each has its own
     friend bool operator==(const ProcessorQuality&, const ProcessorQuality&) = default;
 };
-WAVETANK_FIELDS(ProcessorQuality, turn, input, bytes_per_second, turn_bytes_max);
+WAVETANK_FIELDS(ProcessorQuality, turn, input, bytes_per_second, turn_bytes_max, sync,
+                reply_bytes_per_second, shared_cores);
 
 // The goroutines of a library wait at some places of its code, while their server goes on.
 struct HoldUps {

@@ -28,7 +28,8 @@ Node::Node(World& world, const Setup& setup)
       drive_(world, setup.position, setup.disk),
       server_(setup.server(world, *this, setup)),
       capabilities_(server_->capabilities()) {
-    if (setup.processor) processor_.emplace(*setup.processor, world.chance(), position_);
+    if (setup.processor)
+        processor_.emplace(*setup.processor, world.chance(), position_, world.cores());
     set_witness(setup.witness);
 }
 

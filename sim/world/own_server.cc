@@ -46,8 +46,7 @@ OwnServer::OwnServer(World& world, Node& node, const Node::Setup& setup)
                               .snapshot = setup.snapshot,
                               .report = tell_observer(world, setup.options.id),
                               .trace = tell_trace(world, setup.options.id),
-                              .sizes = setup.options.sizes})),
-      groups_writes_(setup.processor.has_value()) {}
+                              .sizes = setup.options.sizes})) {}
 
 Capabilities OwnServer::capabilities() const {
     return capabilities_of_own_core(disk_->has_files());
@@ -160,8 +159,9 @@ void OwnServer::write(Write& write) {
     if (committing_ == 0) begin_commit();
 }
 
+// As a real server's disk thread does, it commits all writes that wait at once.
 void OwnServer::begin_commit() {
-    if (groups_writes_) committing_ = disk_->contents().pending();
+    committing_ = disk_->contents().pending();
     if (committing_ > 1) SOMETIMES("a disk commits several writes at once");
     const Instant done = drive_.free_at() + drive_.time_of(std::exchange(waiting_bytes_, 0));
     drive_.occupy_until(done);
@@ -172,16 +172,16 @@ void OwnServer::begin_commit() {
 // handled, and must not lead to any acknowledgement.
 const char* OwnServer::finish_write() {
     if (write_failed_) return kCannotWrite;
-    written_ = disk_->sync(groups_writes_ ? committing_ : 1);
+    written_ = disk_->sync(committing_);
     if (!written_) {
         write_failed_ = true;
         drive_.on_error();
         drive_.finish_at(world_.now() + drive_.time_of(0));
         return nullptr;
     }
-    probes_.on_durable(groups_writes_ ? committing_ : 1);
+    probes_.on_durable(committing_);
     committing_ = 0;
-    if (groups_writes_ && disk_->contents().pending() > 0) begin_commit();
+    if (disk_->contents().pending() > 0) begin_commit();
     arm_seal();
     if (world_.observer() != nullptr) world_.observer()->on_durable(node_.id(), written_);
     return nullptr;

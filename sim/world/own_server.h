@@ -82,15 +82,13 @@ class OwnServer final : public Environment, public HostedServer {
     std::unique_ptr<Replica> replica_;  // null while it is down
     Instant saved_at_;                  // of NodeDisk::saved
 
-    // As a real server's disk thread does, it commits all writes that wait at once.
-    const bool groups_writes_;
     bool must_not_snapshot_ = false;  // it handles a request for one, and its disk is full
 
     // Until its next crash:
     WriteProbes probes_;
     TurnParts turn_;
     std::size_t told_sends_ = 0;  // the observer knows the next messages already
-    std::size_t committing_ = 0;  // writes in the commit under way, if they are grouped
+    std::size_t committing_ = 0;  // writes in the commit under way
     uint64_t waiting_bytes_ = 0;  // of the writes after them
     WriteId written_;             // by the last finish_write; zero: that write has failed
     bool write_failed_ = false;   // the server knows it, and stops soon

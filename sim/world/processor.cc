@@ -1,6 +1,7 @@
 // The time of a turn is that of its inputs and bytes, plus a draw.
 #include "sim/world/processor.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.h"
@@ -8,9 +9,23 @@
 #include "sim/network/network.h"
 
 namespace wavetank {
+namespace {
 
-Processor::Processor(const ProcessorQuality& quality, const Chance& chance, uint32_t position)
-    : quality_(quality), turn_time_(quality.turn), chance_(chance), position_(position) {}
+Duration time_for(uint64_t bytes, uint64_t rate) {
+    return rate == 0 ? Duration{} : transfer_time(bytes, rate);
+}
+
+}  // namespace
+
+Processor::Processor(const ProcessorQuality& quality, const Chance& chance, uint32_t position,
+                     Cores& cores)
+    : quality_(quality),
+      turn_time_(quality.turn),
+      chance_(chance),
+      position_(position),
+      cores_(cores) {
+    if (cores.size() < quality.shared_cores) cores.emplace_back();  // a node uses only one
+}
 
 void Processor::add(EventQueue::What input, uint64_t bytes) {
     inputs_.push_back(input);
@@ -22,25 +37,34 @@ bool Processor::is_full() const {
 }
 
 Duration Processor::take_more() {
-    int64_t inputs = 0;
+    Duration time;
     uint64_t bytes = 0;
-    for (; taken_ < inputs_.size() && !is_full(); ++taken_, ++inputs) {
+    for (; taken_ < inputs_.size() && !is_full(); ++taken_) {
+        time = time + quality_.input;
+        if (inputs_[taken_].kind == EventKind::DiskDone) time = time + quality_.sync;
         bytes += bytes_[taken_];
         turn_bytes_ += bytes_[taken_] + kMessageHeadBytes;
     }
-    const uint64_t rate = quality_.bytes_per_second;
-    return quality_.input * inputs + (rate == 0 ? Duration{} : transfer_time(bytes, rate));
+    return time + time_for(bytes, quality_.bytes_per_second);
 }
 
-Duration Processor::begin() {
+Instant Processor::begin(Instant now) {
     CHECK(may_begin());
     turn_bytes_ = 0;
-    return turn_time_.sample(chance_.draw(ChanceKind::TurnTime, position_, ++turns_)) + take_more();
+    const Duration time =
+        turn_time_.sample(chance_.draw(ChanceKind::TurnTime, position_, ++turns_)) + take_more() +
+        time_for(std::exchange(reply_bytes_, 0), quality_.reply_bytes_per_second);
+    if (cores_.empty()) return now + time;
+    core_ = static_cast<std::size_t>(std::ranges::min_element(cores_) - cores_.begin());
+    return cores_[core_] = std::max(cores_[core_], now) + time;
 }
 
+// The turns that wait for the core already keep their times, and later ones make up for that.
 std::optional<Duration> Processor::extend() {
     if (quality_.turn_bytes_max == 0 || is_full() || taken_ == inputs_.size()) return std::nullopt;
-    return take_more();
+    const Duration more = take_more();
+    if (!cores_.empty()) cores_[core_] = cores_[core_] + more;
+    return more;
 }
 
 const std::vector<EventQueue::What>& Processor::end() {

@@ -15,13 +15,19 @@ namespace wavetank {
 
 class Processor {
  public:
-    Processor(const ProcessorQuality& quality, const Chance& chance, uint32_t position);
+    // For each core that the nodes share, when it is free.
+    using Cores = std::vector<Instant>;
+    // `cores` must outlive the processor.
+    Processor(const ProcessorQuality& quality, const Chance& chance, uint32_t position,
+              Cores& cores);
 
     void add(EventQueue::What input, uint64_t bytes);
+    // The next turn pays for a reply to a client.
+    void on_reply(uint64_t bytes) { reply_bytes_ += bytes; }
     // True if inputs wait, and no turn is under way.
     bool may_begin() const { return taken_ == 0 && !inputs_.empty(); }
-    // Returns how long the turn takes. Requires may_begin().
-    Duration begin();
+    // Returns when the turn ends. Requires may_begin().
+    Instant begin(Instant now);
     // At the planned end of a turn: if it takes further inputs, how much longer it lasts.
     std::optional<Duration> extend();
     // The number of the turn that is under way, or was last.
@@ -40,6 +46,9 @@ class Processor {
     const LatencySampler turn_time_;
     const Chance& chance_;
     const uint32_t position_;
+    Cores& cores_;
+    std::size_t core_ = 0;  // of the present turn, if they are shared
+    uint64_t reply_bytes_ = 0;
     std::vector<EventQueue::What> inputs_;
     std::vector<EventQueue::What> ended_;  // the inputs of the last turn
     std::size_t taken_ = 0;                // the first ones belong to the present turn

@@ -303,7 +303,10 @@ void World::deliver_request(Node& node, const ClientRequest& request) {
 
 uint64_t World::payload_of(const EventQueue::What& input) {
     if (input.kind == EventKind::PeerMessage) {
-        return payload_bytes(std::get<Recv>(peer_flights_[input.subject].input).message);
+        const Message& message = std::get<Recv>(peer_flights_[input.subject].input).message;
+        const auto* append = std::get_if<AppendEntries>(&message);
+        return payload_bytes(message) +
+               (append != nullptr ? append->entries.size() * kMessageHeadBytes : 0);
     }
     if (input.kind == EventKind::PeerBytes) return bytes_flights_[input.subject].message.size();
     if (input.kind != EventKind::ClientRequest) return 0;
@@ -313,8 +316,8 @@ uint64_t World::payload_of(const EventQueue::What& input) {
 void World::begin_turn(Node& node) {
     Processor& processor = *node.processor();
     if (!processor.may_begin()) return;
-    const Duration takes = processor.begin();
-    push(now_ + takes, {EventKind::TurnEnd, node.position(), processor.turn()});
+    const Instant end = processor.begin(now_);
+    push(end, {EventKind::TurnEnd, node.position(), processor.turn()});
 }
 
 void World::take_turn(Node& node, const std::vector<EventQueue::What>& inputs) {
@@ -426,6 +429,7 @@ void World::reply(uint32_t from, ClientReply reply) {
     const uint32_t client = client_position(reply.client);
     const Network::Direction direction{from, endpoint_of_client(client)};
     CHECK(direction.to < network_.endpoints());
+    if (Processor* processor = nodes_[from]->processor()) processor->on_reply(reply.body.size());
     digest_.add(reply.request << 8 | static_cast<uint64_t>(reply.status));
     if (makes_round_trip(reply.request)) round_trip(reply);
     if (reply.status == ReplyStatus::SessionExpired) ++counts_.sessions_expired;

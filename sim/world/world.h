@@ -87,6 +87,7 @@ class World {
     uint64_t digest() const { return digest_.value(); }
     void push(Instant at, EventQueue::What what) { queue_.push(at, what); }
     const Chance& chance() const { return chance_; }
+    Processor::Cores& cores() { return cores_; }
     Observer* observer() { return observer_; }
     LogIndex highest_applied() const { return applied_; }
     // True if no server has applied this entry before.
@@ -336,6 +337,7 @@ class World {
     ClientPort* client_port_ = nullptr;
     Fate fate_;  // empty: no write makes a server crash
     Network network_;
+    Processor::Cores cores_;
     std::vector<std::unique_ptr<Node>> nodes_;
     std::vector<std::vector<EventQueue::What>> deferred_;  // of paused nodes, by position
     HeldMessages held_;

@@ -324,6 +324,7 @@ void read_setup_fields(const Block& file, Setup* setup) {
     const std::size_t mistakes = file.notes().mistakes.size();
     const FieldReader<Setup> f(file, setup);
     list_cluster(f);
+    if (setup->processor == ProcessorQuality()) setup->processor.reset();
     if (file.has("disk")) check_disk(file.child("disk"), setup->disk);
     if (!setup->client_network.hold.never()) {
         file.child("client_network")

@@ -75,10 +75,6 @@ simulated() {
     says 'election_timeout_max replaces those that the variants'
     ln -s /dev/full full.png
     ends 74 measure failover --seeds 1..2 --plot full.png
-    ends 0 measure throughput --seed 1 --set disk.write=5ms --set processor=
-    says 'commits one write at a time'
-    ends 0 measure throughput --seed 1 --set disk.write=5ms --set 'processor={}'
-    ! grep -q 'one write at a time' out || fail "a processor commits writes together"
     # 16 clients, each with a write in 101 ms.
     ends 0 measure throughput --seed 1 --set network.latency=50ms --set clients.mix.get=0 --figure throughput
     says 'throughput \(1/s\) +15[4-9] '
@@ -307,14 +303,14 @@ real() {
     says 'turn_bytes_max'
     printf 'disk.write=1ms\nnetwork.latency=0s\nclient_network.latency=0s\nprocessor={ turn { constant: "0s" } input: "0s" }\n' >known.settings
     local cell=(bench cluster --payload 4 --concurrency 1 --repeats 1 --messages 5 --warmup-messages 1)
-    ends 0 "${cell[@]}" --predict --calibration known.settings --out near.sqlite
+    ends 0 "${cell[@]}" --predict --calibration known.settings --results near.sqlite
     says 'simulated +(1,000|99[0-9]) +1 ms'
-    ends 0 "${cell[@]}" --delay 20ms --predict --calibration known.settings --out writes.sqlite
+    ends 0 "${cell[@]}" --delay 20ms --predict --calibration known.settings --results writes.sqlite
     ends 0 bench show writes.sqlite
     says 'Measured, and predicted'
     ends 0 bench show writes.sqlite --format csv
     awk -F, 'NR > 1 && $13 >= 40e6 { ++found } END { exit found != 2 }' out || fail "no delay"
-    ends 0 "${cell[@]}" --reads 100 --out reads.sqlite --format csv
+    ends 0 "${cell[@]}" --reads 100 --results reads.sqlite --format csv
     awk -F, '$2 == "wavetank" && $18 < $8 { found = 1 } END { exit !found }' out || fail "reads were written"
 }
 
