@@ -32,12 +32,13 @@ take turns. The first system is compared with each of the others.
   --systems LIST   of wavetank, etcd, libraft, libraft-counter, skeleton; default all, in this order.
                    NAME=PROGRAM is another build of Wavetank
   --page-bytes N   the page size of Wavetank's databases; default 8192
-  --data DIR       the servers' data go into a folder there; default .
-  --out FILE       the results, a SQLite file; must not exist; default compare.sqlite
+  --dir DIR        the servers' data go into a folder there; default .
+  --results FILE   the results, a SQLite file; must not exist; default compare.sqlite
   --markdown FILE  also writes the tables as Markdown
   --help           this text
 
-exit code: 0 all bars of the plan are met, 1 one is missed, 64 wrong usage or file
+exit code: 0 all bars of the plan are met, 1 one is missed, 2 a measurement was
+disturbed, 64 wrong usage or file
 )";
 
 struct Request {
@@ -68,8 +69,8 @@ Result<Request> read_request(const Arguments& arguments) {
     request.systems =
         split(arguments.has("systems") ? arguments.text("systems")
                                        : "wavetank,etcd,libraft,libraft-counter,skeleton");
-    if (arguments.has("data")) request.data = arguments.text("data");
-    if (arguments.has("out")) request.out = arguments.text("out");
+    if (arguments.has("dir")) request.data = arguments.text("dir");
+    if (arguments.has("results")) request.out = arguments.text("results");
     if (auto error =
             read_option(arguments, "page-bytes", &request.page_bytes, {.min = 512, .max = 65'536}))
         return *error;
@@ -150,12 +151,13 @@ int compare(const Request& request) {
             return kExitUsage;
         }
     }
-    return all_bars_met(session.value()) ? kExitPassed : kExitFailed;
+    const Goals goals = judge_bars(session.value());
+    return goals == Goals::Met ? kExitPassed : goals == Goals::Missed ? kExitFailed : kExitUnknown;
 }
 
 int run(const std::vector<std::string>& words) {
     const Result<Arguments> arguments =
-        read_arguments("help plan= systems= page-bytes= data= out= markdown=", words);
+        read_arguments("help plan= systems= page-bytes= dir= results= markdown=", words);
     if (arguments.ok() && arguments.value().has("help")) {
         std::cout << kUsage;
         return kExitPassed;

@@ -1,7 +1,7 @@
 # Runs PROGRAM with PLAN in an empty FOLDER. Every system must have a result.
 file(REMOVE_RECURSE ${FOLDER})
 file(MAKE_DIRECTORY ${FOLDER})
-execute_process(COMMAND ${PROGRAM} --plan ${PLAN} --data ${FOLDER} --out ${FOLDER}/smoke.sqlite
+execute_process(COMMAND ${PROGRAM} --plan ${PLAN} --dir ${FOLDER} --results ${FOLDER}/smoke.sqlite
     RESULT_VARIABLE result OUTPUT_VARIABLE output ERROR_VARIABLE progress)
 message("${progress}${output}")
 string(REGEX MATCHALL "messages/s, p99" measured "${progress}")

@@ -67,14 +67,10 @@ def scenarios_per_second(program: pathlib.Path, folder: pathlib.Path) -> dict[st
 def throughput(program: pathlib.Path, seconds: int) -> dict[str, float]:
     """Messages/s, by case. Each build has its own load generator."""
     options = ["--payload", "4,640,4096", "--concurrency", "1,64,256", "--repeats", "1",
-               "--format", "csv"]
-    # Older builds end a measurement after a number of messages or a time.
-    if "--duration" in output_of([program, "bench", "--help"]):
-        options += ["--duration", f"{seconds}s", "--warmup", "300ms"]
-    else:
-        options += ["--messages", "1000000000", "--time-limit", f"{seconds}s"]
+               "--format", "csv", "--duration", f"{seconds}s", "--warmup-duration", "300ms"]
     with tempfile.TemporaryDirectory() as folder:
-        told = output_of([program, "bench", "cluster", "--out", f"{folder}/results", *options])
+        told = output_of([program, "bench", "cluster", "--results", f"{folder}/results",
+                          *options])
     return {f"{row['payload_bytes']} B, {row['concurrency']} in flight":
             int(row["acknowledged"]) * 1e9 / int(row["elapsed_ns"])
             for row in csv.DictReader(told.splitlines())}

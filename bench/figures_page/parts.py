@@ -64,9 +64,9 @@ def call(command: Command, codes: Sequence[int] = (0,)) -> str:
 
 
 def measure(command: Command, file: pathlib.Path) -> pathlib.Path:
-    """Runs a command that writes `file`. Its exit code 1 is a result, which the file tells."""
+    """Runs a command that writes `file`. The file tells the reason of the exit codes 1 and 2."""
     os.sync()  # the disk must not be busy with the files of the build
-    file.with_suffix(".txt").write_text(call([*command, file], codes=(0, 1)))
+    file.with_suffix(".txt").write_text(call([*command, file], codes=(0, 1, 2)))
     if not file.exists():
         raise Failed(f"{command[0]} wrote no results; the lines above tell why")
     return file
@@ -109,7 +109,7 @@ def throughput(command: Command, plans: Sequence[str], run: Run) -> results.Thro
         say(f"round {number} of {len(rounds)}")
         file.write_text(text)
         kept.append(run.rounds.run(
-            lambda: measure([*command, "--plan", file, "--data", run.folder, "--out"],
+            lambda: measure([*command, "--plan", file, "--dir", run.folder, "--results"],
                             run.new_file(".sqlite")), results.samples))
     return results.read_throughput(*kept)
 

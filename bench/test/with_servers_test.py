@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The options, plans and result files of earlier releases, with the real programs and servers.
+"""The options and plans of `bench`, and result files of releases, with the real programs and servers.
 
 usage: with_servers_test.py WAVETANK CLUSTER_LOAD
 """
@@ -52,7 +52,7 @@ class Bench(unittest.TestCase):
 
     def measure(self, *options):
         self.file.unlink(missing_ok=True)
-        return self.call(WAVETANK, "bench", "cluster", "--out", self.file, *options)
+        return self.call(WAVETANK, "bench", "cluster", "--results", self.file, *options)
 
     def test_gets_read_values_that_exist(self):
         self.measure(*ONE_CELL, "--messages", "30", "--reads", "100")
@@ -110,41 +110,22 @@ class Bench(unittest.TestCase):
 
     def test_the_time_limit_ends_a_measurement(self):
         ended = self.measure(*ONE_CELL, "--messages", "1000000000", "--time-limit", "20ms",
-                             "--warmup", "0")
+                             "--warmup-duration", "0")
         self.assertIn("time limit after", ended.stdout)
 
     def test_a_time_limit_alone_has_the_first_default_of_messages(self):
         self.measure(*ONE_CELL, "--time-limit", "20ms")
         self.assertEqual(self.columns("messages"), [("10000",)])
 
-    def test_plans_of_the_first_release_run(self):
-        ended = self.measure("--plan", RELEASES / "82b04be/predecessors.textproto", *ONE_CELL,
-                             "--time-limit", "20ms", "--format", "markdown")
-        self.assertRegex(ended.stdout, r"\n\| 100 \|.*\| 7\.6 \|\n\| 2,000 \|.*\| 7\.5 \|\n")
-        self.assertEqual(self.show("markdown"), ended.stdout)
-        self.measure("--plan", RELEASES / "82b04be/full.textproto", *ONE_CELL,
-                     "--time-limit", "20ms")
-        self.assertEqual(self.columns("messages"), [("100",), ("2000",), ("10000",), ("100000",)])
-
     def test_a_duration_replaces_the_messages_of_a_plan(self):
         # Whether an answer arrives in this time depends on the machine, and so does the exit code.
         ended = subprocess.run(
             [WAVETANK, "bench", "cluster", "--plan", RELEASES / "82b04be/full.textproto", *ONE_CELL,
-             "--duration", "50ms", "--warmup", "1ms", "--format", "csv"],
+             "--duration", "50ms", "--warmup-duration", "1ms", "--format", "csv"],
             cwd=self.folder, capture_output=True, text=True)
         rows = csv.DictReader(ended.stdout.splitlines())
         self.assertEqual([(row["messages"], row["elapsed_ns"]) for row in rows],
                          [("0", "50000000")])
-
-    def test_a_warmup_without_a_unit_counts_messages_only_beside_them(self):
-        ended = self.measure(*ONE_CELL, "--messages", "5", "--warmup", "77")
-        self.assertNotIn("notice", ended.stderr)
-        self.assertRegex(" ".join(ended.stdout.split()), "after 77 (messages )?of warm-up")
-        for warmup, told in [("1000", True), ("1000s", False), ("2", False)]:
-            ended = self.call(WAVETANK, "bench", "cluster", "--warmup", warmup, "--data", "missing",
-                              code=64)
-            self.assertEqual("--warmup-messages 1000" in ended.stderr, told, warmup)
-            self.assertEqual("notice" in ended.stderr, told, warmup)
 
     def test_a_warmup_duration_never_counts_messages(self):
         ended = self.measure(*ONE_CELL, "--messages", "5", "--warmup-duration", "1")

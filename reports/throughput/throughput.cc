@@ -12,6 +12,12 @@
 namespace wavetank {
 namespace {
 
+constexpr uint64_t kOthersPercentMax = 10;  // also of steal time
+
+bool is_client_limited(const ThroughputSample& sample) {
+    return sample.client_cpu * 10 > sample.elapsed * 9;
+}
+
 double seconds_of(Duration span) {
     return static_cast<double>(span.nanos) / 1e9;
 }
@@ -179,6 +185,19 @@ bool is_too_slow(const ThroughputSample& sample) {
     return messages_per_second(sample) < 0.97 * static_cast<double>(sample.cell.rate);
 }
 
+std::string disturbance_of(const ThroughputSession& session, const ThroughputRow& row) {
+    const bool judges_p99 = row.cell.rate > 0;
+    for (const ThroughputSample& sample : session.samples) {
+        if (sample.system != row.system || sample.cell != row.cell) continue;
+        if (sample.others_percent > kOthersPercentMax) return "other programs used the processors";
+        if (sample.steal_percent > (judges_p99 ? 0 : kOthersPercentMax))
+            return "the host stopped the virtual machine";
+        if (is_client_limited(sample)) return "the load generator was at its limit";
+        if (judges_p99 && !has_enough(sample, 100)) return "there were too few messages for a p99";
+    }
+    return "";
+}
+
 std::vector<ThroughputRow> rows_of(const ThroughputSession& session) {
     std::vector<ThroughputCell> cells;
     for (const ThroughputSample& sample : session.samples) add_once(cells, sample.cell);
@@ -212,7 +231,6 @@ std::vector<std::pair<std::string, std::string>> conditions_of(const ThroughputS
 }
 
 std::vector<std::string> warnings_of(const ThroughputSession& session) {
-    constexpr uint64_t kOthersPercentMax = 10;
     std::size_t disturbed = 0, stopped = 0, limited = 0, few = 0, total = 0;
     uint64_t most = 0, most_steal = 0;
     for (const ThroughputSample& sample : session.samples) {
@@ -224,7 +242,7 @@ std::vector<std::string> warnings_of(const ThroughputSession& session) {
         const uint64_t steal = sample.steal_percent.value_or(0);
         if (steal > 0) ++stopped;  // one per cent can determine p99
         most_steal = std::max(most_steal, steal);
-        if (sample.client_cpu * 10 > sample.elapsed * 9) ++limited;
+        if (is_client_limited(sample)) ++limited;
         if (sample.problem.empty() && !has_enough(sample, 100)) ++few;
     }
     std::vector<std::string> warnings;

@@ -117,6 +117,9 @@ double messages_per_second(const ThroughputSample& sample);
 // their latencies only say how long the measurement was.
 bool is_too_slow(const ThroughputSample& sample);
 
+// Why no limit may judge the samples of this row, such as other programs; empty if one may.
+std::string disturbance_of(const ThroughputSession& session, const ThroughputRow& row);
+
 // In the order in which the cells were first measured. The rows of a cell are next to each other.
 std::vector<ThroughputRow> rows_of(const ThroughputSession& session);
 

@@ -17,6 +17,7 @@ constexpr double kRefusedDifferenceMax = 0.05;  // a refusal is less work
 struct Logarithms {
     double count = 0, mean = 0;
     double variance = 0;  // of the mean
+    double stolen = 0;    // the mean may be too low by this much, because of steal time
     bool complete = true;
     uint64_t answers = 0, refusals = 0;
     bool too_slow = false;  // then p99 mostly shows how long the measurement was
@@ -35,6 +36,9 @@ Logarithms logarithms_of(const ThroughputSession& session, const ThroughputRow& 
                                                : std::log(messages_per_second(sample));
         const bool measured = sample.problem.empty() && std::isfinite(value);
         if (measured) values.push_back(value);
+        const auto steal =
+            static_cast<double>(std::min<uint64_t>(sample.steal_percent.value_or(0), 99));
+        out.stolen -= std::log(1 - steal / 100);
         out.answers += sample.messages;
         out.refusals += sample.refused;
         out.too_slow = out.too_slow || is_too_slow(sample);
@@ -43,6 +47,7 @@ Logarithms logarithms_of(const ThroughputSession& session, const ThroughputRow& 
     if (values.empty()) return out;
     out.count = static_cast<double>(values.size());
     out.mean = std::accumulate(values.begin(), values.end(), 0.0) / out.count;
+    out.stolen /= out.count;
     if (values.size() == 1) return out;
     for (const double value : values) out.variance += std::pow(value - out.mean, 2);
     out.variance /= out.count * (out.count - 1);
@@ -60,8 +65,8 @@ ThroughputChange::Interval interval_of(const Logarithms& before, const Logarithm
         const boost::math::students_t errors(1 / (part(before) + part(after)));
         radius = quantile(errors, 1 - risk / 2) * std::sqrt(variance);
     }
-    return {std::exp(after.mean - before.mean - radius),
-            std::exp(after.mean - before.mean + radius)};
+    return {std::exp(after.mean - before.mean - radius - before.stolen),
+            std::exp(after.mean - before.mean + radius + after.stolen)};
 }
 
 // What determines the work, but is no part of a cell: gets, delay, TLS, warm-up and so on.
@@ -97,6 +102,10 @@ std::vector<ThroughputChange> changes_between(const ThroughputSession& before,
             change.doubt = "the files differ in the condition '" + name + "'";
         } else if (std::abs(old.refused_share() - now.refused_share()) > kRefusedDifferenceMax) {
             change.doubt = "the application refused different shares of the messages";
+        } else if (const auto first = disturbance_of(before, row); !first.empty()) {
+            change.doubt = "in the first file, " + first;
+        } else if (const auto second = disturbance_of(after, row); !second.empty()) {
+            change.doubt = "in the second file, " + second;
         } else if (old.too_slow) {
             change.doubt = "the cluster of the first file was too slow for this rate";
         } else if (std::min(old.count, now.count) < 2) {

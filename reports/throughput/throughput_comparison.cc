@@ -46,12 +46,15 @@ std::vector<ThroughputComparison> comparisons_of(const ThroughputSession& sessio
         if (own == rows.end()) continue;
         const ThroughputBar* bar = bar_on(session, other);
         if (bar == nullptr && (own->measured == 0 || other.measured == 0)) continue;
-        comparisons.push_back(compare(*own, other, bar));
+        std::string& doubt = comparisons.emplace_back(compare(*own, other, bar)).doubt;
+        if (bar == nullptr) continue;
+        doubt = disturbance_of(session, *own);
+        if (doubt.empty()) doubt = disturbance_of(session, other);
     }
     return comparisons;
 }
 
-bool all_bars_met(const ThroughputSession& session) {
+Goals judge_bars(const ThroughputSession& session) {
     const std::vector<ThroughputComparison> comparisons = comparisons_of(session);
     for (const ThroughputBar& bar : session.bars) {
         const bool has_cells =
@@ -59,10 +62,14 @@ bool all_bars_met(const ThroughputSession& session) {
                 return comparison.against == bar.against &&
                        comparison.cell.concurrency == bar.concurrency;
             });
-        if (!has_cells) return false;
+        if (!has_cells) return Goals::Missed;
     }
-    return std::all_of(comparisons.begin(), comparisons.end(),
-                       [](const auto& comparison) { return comparison.met; });
+    Goals goals = Goals::Met;
+    for (const ThroughputComparison& comparison : comparisons) {
+        if (comparison.doubt.empty() && !comparison.met) return Goals::Missed;
+        if (!comparison.doubt.empty()) goals = Goals::Unknown;
+    }
+    return goals;
 }
 
 ThroughputSession side_by_side(const std::vector<NamedThroughput>& sessions) {

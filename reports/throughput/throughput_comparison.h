@@ -21,14 +21,17 @@ struct ThroughputComparison {
     ThroughputRow::Range own_p99_range, other_p99_range;  // of all repeats
     std::optional<double> bar;  // the required ratio; the p99 must also be lower than the other's
     bool met = true;            // always true if there is no goal
+    std::string doubt = {};     // why the goal cannot be judged; then `met` means nothing
 };
 
 // Leaves out cells in which one of the systems measured nothing. If there is a goal for such a
 // cell, it is included, and the goal is missed.
 std::vector<ThroughputComparison> comparisons_of(const ThroughputSession& session);
 
-// True if every goal of the session has cells, and is reached in all of them.
-bool all_bars_met(const ThroughputSession& session);
+// Met if every goal of the session has cells, and is reached in all of them. Unknown if none is
+// missed, but a measurement was disturbed.
+enum class Goals : uint8_t { Met, Missed, Unknown };
+Goals judge_bars(const ThroughputSession& session);
 
 struct NamedThroughput {
     std::string name;

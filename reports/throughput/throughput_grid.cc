@@ -205,6 +205,7 @@ void add_ratios(std::vector<Column<ThroughputComparison>>* columns) {
     add("ratio", [factor](const Line& line) { return factor(line.ratio); });
     add("goal", [factor](const Line& line) {
         if (!line.bar) return std::string();
+        if (!line.doubt.empty()) return factor(*line.bar) + ", unknown: " + line.doubt;
         return factor(*line.bar) + (line.met ? ", met" : ", missed");
     });
 }

@@ -1,6 +1,4 @@
-// A write passes four links, one sync and four turns: the leader gets it, a follower gets it, the
-// follower's disk is done, and the leader gets the answer. Many small messages pass them together,
-// in one turn. Large ones need many turns, so the leader never waits.
+// The time for a message is nearly linear in each cost, so a few corrections find all of them.
 #include "tools/throughput/calibration.h"
 
 #include <fmt/format.h>
@@ -20,16 +18,41 @@
 #include "tools/cluster/ports.h"
 #include "tools/throughput/delayed_links.h"
 #include "tools/throughput/machine.h"
+#include "tools/throughput/prediction.h"
 #include "tools/throughput/runner.h"
 
 namespace wavetank::bench {
 namespace {
 
 constexpr uint64_t kSmallBytes = 16;
-constexpr int64_t kLargeBytes = 16'384;
-constexpr int64_t kManySmall = 384;  // they fit into one turn
-constexpr int64_t kManyLarge = 128;
-constexpr int64_t kTurnsOfWrite = 4;
+constexpr uint64_t kLargeBytes = 16'384;
+
+// In nanoseconds.
+struct Costs {
+    double turn = 0;
+    double write = 0;  // until it is durable
+    double sync = 0;   // the part of that which other servers must wait for
+    double input = 0;
+    double large_input = 0;
+    double large_reply = 0;
+    double disk_spread = 1;  // p84, divided by the median
+};
+
+struct FittedLoad {
+    uint32_t reads_percent;
+    uint64_t servers, payload_bytes, concurrency;
+    double Costs::*cost;
+    double times;  // about how often that cost is part of the time for a message
+};
+constexpr FittedLoad kLoads[] = {{100, 3, kSmallBytes, 1, &Costs::turn, 4},
+                                 {0, 7, kSmallBytes, 1, &Costs::sync, 3},
+                                 {0, 3, kSmallBytes, 1, &Costs::write, 1.25},
+                                 {0, 3, kSmallBytes, 384, &Costs::input, 1.25},
+                                 {0, 3, kLargeBytes, 128, &Costs::large_input, 1.5},
+                                 {100, 3, kLargeBytes, 128, &Costs::large_reply, 1}};
+constexpr uint32_t kRepeats = 3;
+constexpr int kCorrections = 8;
+
 constexpr Duration kRoundTripsTime = seconds(1);
 constexpr Duration kPause = milliseconds(1);  // between two of them
 
@@ -54,9 +77,8 @@ class Socket {
     int descriptor_;
 };
 
-// Replaces `port` by one of a relay that leads to it. Null without a delay.
+// Replaces `port` by one of a relay that leads to it.
 Result<std::unique_ptr<DelayedLinks>> delay_port(Duration delay, uint16_t* port) {
-    if (delay == Duration{}) return std::unique_ptr<DelayedLinks>();
     const Result<std::vector<uint16_t>> spare = free_ports(DelayedLinks::ports_for(2));
     if (!spare.ok()) return spare.error();
     const Deployment ends{.servers = {{.id = ServerId(1), .host = "127.0.0.1", .port = *port},
@@ -66,35 +88,29 @@ Result<std::unique_ptr<DelayedLinks>> delay_port(Duration delay, uint16_t* port)
     return links;
 }
 
-// As for a log-normal distribution, whose p99 is 2.33 deviations above its median.
-UsualTime usual_time(Duration median, Duration p99) {
-    median = std::max(median, nanoseconds(1));
-    const double ratio = static_cast<double>(p99.nanos) / static_cast<double>(median.nanos);
-    const double p84 = static_cast<double>(median.nanos) * std::pow(std::max(ratio, 1.0), 1 / 2.33);
-    return {median, nanoseconds(std::llround(p84))};
-}
-
-// The median one of three repeats of each load. Disks vary, so the syncs are measured after each.
-Result<std::vector<ThroughputRow>> measure_loads(const CalibrationSetup& setup,
-                                                 std::vector<SyncLatency>* syncs) {
-    Plan plan{.repeats = 3, .warmup = setup.duration / 4, .duration = setup.duration};
-    plan.tables = {
-        {.title = "small", .payload_bytes = {kSmallBytes}, .concurrency = {1, kManySmall}},
-        {.title = "large", .payload_bytes = {kLargeBytes}, .concurrency = {kManyLarge}}};
+// The median repeat of each load, in their order.
+Result<std::vector<ThroughputRow>> measure_loads(const CalibrationSetup& setup) {
     ThroughputSession session;
-    const auto before = [&](const BenchStep& step) {
-        if (step.done % (step.total / plan.repeats) != 0) return;
-        setup.progress << fmt::format("calibrating, round {} of {}\n", step.repeat, plan.repeats);
-    };
     const auto after = [&](const ThroughputSample& sample) -> std::optional<Error> {
         session.samples.push_back(sample);
-        if (!sample.problem.empty()) return Error{"the calibration has failed: " + sample.problem};
-        const Result<SyncLatency> measured = measure_syncs(setup.directory);
-        if (!measured.ok()) return measured.error();
-        syncs->push_back(measured.value());
-        return std::nullopt;
+        if (sample.problem.empty()) return std::nullopt;
+        return Error{"the calibration has failed: " + sample.problem};
     };
-    if (auto error = run_plan(plan, {&setup.system}, {before, after})) return *error;
+    for (uint32_t repeat = 1; repeat <= kRepeats; ++repeat) {
+        setup.progress << fmt::format("calibrating, round {} of {}\n", repeat, kRepeats);
+        for (const FittedLoad& load : kLoads) {
+            const Plan plan{.repeats = 1,
+                            .warmup = setup.duration / 4,
+                            .duration = setup.duration,
+                            .tables = {{.title = load.reads_percent > 0 ? "reads" : "writes",
+                                        .servers = {load.servers},
+                                        .payload_bytes = {load.payload_bytes},
+                                        .concurrency = {load.concurrency}}},
+                            .reads_percent = load.reads_percent};
+            if (auto error = run_plan(plan, {&setup.system}, {[](const BenchStep&) {}, after}))
+                return *error;
+        }
+    }
     for (const std::string& warning : warnings_of(session)) {
         if (warning.find("p99") == std::string::npos)
             setup.progress << "warning: " << warning << "\n";
@@ -102,10 +118,44 @@ Result<std::vector<ThroughputRow>> measure_loads(const CalibrationSetup& setup,
     return rows_of(session);
 }
 
-std::string log_normal(const UsualTime& time, int64_t divisor = 1) {
-    return fmt::format(R"({{ lognormal {{ median: "{}" p84: "{}" }} }})",
-                       to_string(std::max(time.median / divisor, nanoseconds(1))),
-                       to_string(std::max(time.p84 / divisor, nanoseconds(1))));
+Duration time_of(double nanos) {
+    return nanoseconds(std::max<int64_t>(std::llround(nanos), 1));
+}
+
+// A message over the loopback is mostly work for the processors, so links get little time.
+std::vector<std::string> settings_for(const Costs& costs) {
+    const auto text = [](double nanos) { return to_string(time_of(nanos)); };
+    const auto rate = [](double nanos) {
+        return std::to_string(seconds(kLargeBytes).nanos / time_of(nanos).nanos);
+    };
+    const double disk = costs.write - costs.sync;
+    return {fmt::format(R"(disk.write={{ lognormal {{ median: "{}" p84: "{}" }} }})", text(disk),
+                        text(disk * costs.disk_spread)),
+            "network.latency=" + text(costs.turn / 4),
+            "client_network.latency=" + text(costs.turn / 4),
+            "processor.turn=" + text(costs.turn),
+            "processor.input=" + text(costs.input),
+            "processor.sync=" + text(costs.sync),
+            "processor.bytes_per_second=" + rate(costs.large_input),
+            "processor.reply_bytes_per_second=" + rate(costs.large_reply),
+            fmt::format("processor.turn_bytes_max={}", kGroupBytes),
+            fmt::format("processor.shared_cores={}", std::thread::hardware_concurrency())};
+}
+
+// Changes the cost on which this load depends most, so that the simulator comes near to `real`.
+std::optional<Error> correct(const Engine& engine, const FittedLoad& load,
+                             const ThroughputRow& real, Costs* costs) {
+    const Result<Predictor> predictor = Predictor::make(
+        engine, settings_for(*costs), {.reads_percent = load.reads_percent, .operations = 1'000});
+    if (!predictor.ok()) return predictor.error();
+    const ThroughputSample simulated = predictor.value().predict(real.cell);
+    if (!simulated.problem.empty())
+        return Error{"the calibration has failed: " + simulated.problem};
+    const double missing = 1e9 / real.messages_per_second - 1e9 / messages_per_second(simulated);
+    double& cost = costs->*load.cost;
+    cost = std::max(cost + missing / load.times, cost / 4);
+    costs->sync = std::min(costs->sync, costs->write);
+    return std::nullopt;
 }
 
 }  // namespace
@@ -152,40 +202,26 @@ Result<UsualTime> measure_round_trip(Duration delay) {
     return UsualTime{times.at_most(500'000), times.at_most(840'000)};
 }
 
-Result<MachineTimes> measure_machine(const CalibrationSetup& setup) {
-    const Result<UsualTime> round_trip = measure_round_trip();
-    if (!round_trip.ok()) return round_trip.error();
-    std::vector<SyncLatency> syncs;
-    const Result<std::vector<ThroughputRow>> rows = measure_loads(setup, &syncs);
+Result<std::vector<std::string>> calibrate(const CalibrationSetup& setup) {
+    const Result<std::vector<ThroughputRow>> rows = measure_loads(setup);
     if (!rows.ok()) return rows.error();
-    std::ranges::sort(syncs, {}, &SyncLatency::overwrite_p50);
-    const SyncLatency& sync = syncs.at(syncs.size() / 2);
-    const auto per_message = [](const ThroughputRow& row) {
-        return nanoseconds(std::llround(1e9 / row.messages_per_second));
-    };
-    // Servers write their log into files that have their size already.
-    return MachineTimes{.sync = usual_time(sync.overwrite_p50, sync.overwrite_p99),
-                        .round_trip = round_trip.value(),
-                        .one_at_a_time = rows.value().at(0).p50,
-                        .per_small_message = per_message(rows.value().at(1)),
-                        .per_large_message = per_message(rows.value().at(2))};
-}
-
-std::string settings_for(const MachineTimes& times) {
-    const auto at_least = [](Duration time) { return std::max(time, nanoseconds(1)); };
-    const Duration input = at_least(times.per_small_message - times.one_at_a_time / kManySmall);
-    const Duration of_bytes = at_least(times.per_large_message - input);
-    // The servers' syncs have not taken longer than their whole writes.
-    const Duration longest = at_least(times.one_at_a_time - times.round_trip.median * 2);
-    const UsualTime sync = times.sync.median > longest ? UsualTime{longest, longest} : times.sync;
-    const Duration waiting = times.round_trip.median * 2 + sync.median;
-    const Duration turn = at_least((times.one_at_a_time - waiting) / kTurnsOfWrite - input);
-    return fmt::format(
-        "disk.write={}\nnetwork.latency={}\nclient_network.latency={}\nprocessor.turn={}\n"
-        "processor.input={}\nprocessor.bytes_per_second={}\nprocessor.turn_bytes_max={}\n",
-        log_normal(sync), log_normal(times.round_trip, 2), log_normal(times.round_trip, 2),
-        to_string(turn), to_string(input), seconds(kLargeBytes).nanos / of_bytes.nanos,
-        kGroupBytes);
+    const Result<SyncLatency> syncs = measure_syncs(setup.directory);
+    if (!syncs.ok()) return syncs.error();
+    // Servers write their log into files that have their size already. The p99 of a log-normal
+    // distribution is 2.33 deviations above its median.
+    const auto median =
+        static_cast<double>(std::max<int64_t>(syncs.value().overwrite_p50.nanos, 1));
+    const auto p99 = static_cast<double>(syncs.value().overwrite_p99.nanos);
+    Costs costs{.disk_spread = std::pow(std::max(p99 / median, 1.0), 1 / 2.33)};
+    for (std::size_t i = 0; i < std::size(kLoads); ++i)
+        costs.*kLoads[i].cost = 1e9 / rows.value().at(i).messages_per_second / kLoads[i].times / 2;
+    for (int round = 0; round < kCorrections; ++round) {
+        for (std::size_t i = 0; i < std::size(kLoads); ++i) {
+            if (auto error = correct(setup.engine, kLoads[i], rows.value()[i], &costs))
+                return *error;
+        }
+    }
+    return settings_for(costs);
 }
 
 }  // namespace wavetank::bench

@@ -16,7 +16,6 @@ namespace wavetank {
 namespace {
 
 constexpr const char* kPredictedScenario = R"(story: "A cell of wavetank bench."
-processor {}
 clients { think { constant: "0s" } keys: 1000 request_timeout: "2s" operation_timeout: "10s" }
 step { stop_clients {} }
 step { at: "10s" start_clients {} }
@@ -24,8 +23,7 @@ liveness { owed: false }
 oracles: false
 )";
 constexpr Duration kClientsBegin = seconds(10);
-// A run is long enough for about this many operations, or bytes, and this many of each client.
-constexpr int64_t kOperations = 30'000;
+// A run moves at most about this many bytes, but each client sends at least this many operations.
 constexpr int64_t kPayloadBytes = 256 << 20;
 constexpr int64_t kRoundsMin = 40;
 
@@ -49,12 +47,12 @@ Duration pace_of(const Setup& setup, Duration delay) {
 
 }  // namespace
 
-Result<Predictor> Predictor::make(const Engine& engine, const std::string& calibration,
+Result<Predictor> Predictor::make(const Engine& engine, const std::vector<std::string>& settings,
                                   const Load& load) {
     LoadedScenario scenario;
     scenario.file = "the prediction";
     scenario.text = kPredictedScenario;
-    auto changed = varied(engine, {scenario}, {.settings = {"@" + calibration}});
+    auto changed = varied(engine, {scenario}, {.settings = settings});
     if (!changed.ok()) return changed.error();
     Setup& machine = changed.value().front().setup;
     if (load.delay > Duration{}) {
@@ -93,6 +91,11 @@ Setup Predictor::setup_for(const ThroughputCell& cell) const {
                        .append = 0,
                        .cas = 0,
                        .erase = 0};
+        // Each get finds a value, as in `bench`.
+        clients.keys = 1;
+        setup.timeline.insert(
+            setup.timeline.begin() + 1,
+            {.action = Invoke{.key = "k0", .value = std::string(cell.payload_bytes, 'v')}});
     }
     if (load_.delay > Duration{}) {
         setup.regions.all = {{.name = "servers", .servers = {}, .clients = {}},
@@ -100,9 +103,9 @@ Setup Predictor::setup_for(const ThroughputCell& cell) const {
         for (uint32_t i = 1; i <= cell.servers; ++i) setup.regions.all[0].servers.emplace_back(i);
         setup.regions.round_trips = {{.one = 0, .other = 0, .time = load_.delay * 2}};
     }
-    const int64_t operations =
-        std::max(std::min(kOperations, kPayloadBytes / static_cast<int64_t>(cell.payload_bytes)),
-                 kRoundsMin * cell.concurrency);
+    const int64_t operations = std::max(
+        std::min(load_.operations, kPayloadBytes / static_cast<int64_t>(cell.payload_bytes)),
+        kRoundsMin * cell.concurrency);
     const Duration time = pace_of(setup, load_.delay) * operations;
     setup.measure.warmup = kClientsBegin + time / 4;
     setup.duration = setup.measure.warmup + time;

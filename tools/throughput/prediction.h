@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "core/base/result.h"
 #include "reports/throughput/throughput.h"
@@ -16,10 +17,11 @@ class Predictor {
     struct Load {
         Duration delay;  // of each message between servers
         uint32_t reads_percent = 0;
+        int64_t operations = 30'000;  // a run is long enough for about this many
     };
-    // `calibration`: a file of `wavetank calibrate`. `engine` must outlive the predictor. With a
+    // `settings`: those of a calibration, as for --set. `engine` must outlive the predictor. With a
     // delay, this measures the relay for a second.
-    static Result<Predictor> make(const Engine& engine, const std::string& calibration,
+    static Result<Predictor> make(const Engine& engine, const std::vector<std::string>& settings,
                                   const Load& load);
 
     // One run without oracles, in this process.

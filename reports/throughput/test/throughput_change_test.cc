@@ -52,17 +52,35 @@ TEST(ThroughputChange, ManyCellsNeedMoreProofForAnAlarm) {
 }
 
 TEST(ThroughputChange, AtARateALongerLatencyIsALoss) {
-    std::vector sessions = {with_repeats({100, 100}), with_repeats({200, 200})};
+    std::vector sessions = {with_repeats({1000, 1000}), with_repeats({2000, 2000})};
     for (ThroughputSession& session : sessions) {
         for (ThroughputSample& sample : session.samples) sample.cell.rate = 100;
     }
     EXPECT_EQ(loss_of(changes_between(sessions[0], sessions[1]).at(0), 0.1), Loss::Beyond);
+    // One stop of the machine, or one of few messages, can determine a p99.
+    std::vector doubtful(2, sessions[1]);
+    doubtful[0].samples[0].steal_percent = 1;
+    doubtful[1].samples[0].messages = 999;
+    for (const ThroughputSession& after : doubtful)
+        EXPECT_EQ(loss_of(changes_between(sessions[0], after).at(0), 0.1), Loss::Uncertain);
+}
+
+TEST(ThroughputChange, ALittleStealTimeNeitherFakesNorHidesALoss) {
+    std::vector sessions = {with_repeats({100, 100}), with_repeats({92, 92})};
+    const auto loss = [&] {
+        return loss_of(changes_between(sessions[0], sessions[1]).at(0), 0.05);
+    };
+    EXPECT_EQ(loss(), Loss::Beyond);
+    for (ThroughputSample& sample : sessions[1].samples) sample.steal_percent = 8;
+    EXPECT_EQ(loss(), Loss::Uncertain);
+    sessions = {sessions[1], with_repeats({92, 92})};
+    EXPECT_EQ(loss(), Loss::Uncertain);
 }
 
 TEST(ThroughputChange, TheLatencyOfAnOverloadedClusterProvesNothing) {
-    std::vector sessions = {with_repeats({100, 100}), with_repeats({20, 20})};
+    std::vector sessions = {with_repeats({10000, 10000}), with_repeats({2000, 2000})};
     for (ThroughputSession& session : sessions) {
-        for (ThroughputSample& sample : session.samples) sample.cell.rate = 100;
+        for (ThroughputSample& sample : session.samples) sample.cell.rate = 10000;
     }
     EXPECT_EQ(loss_of(changes_between(sessions[0], sessions[1]).at(0), 0.1), Loss::Uncertain);
     EXPECT_EQ(loss_of(changes_between(sessions[1], sessions[0]).at(0), 0.1), Loss::Uncertain);
@@ -71,13 +89,25 @@ TEST(ThroughputChange, TheLatencyOfAnOverloadedClusterProvesNothing) {
 TEST(ThroughputChange, WhatCannotBeComparedNeverPasses) {
     const ThroughputSession good = with_repeats({100, 100, 100});
     EXPECT_EQ(loss_of(changes_between(good, with_repeats({101, 101})).at(0), 0), Loss::Within);
-    std::vector others = {
-        good, good, good, good, good, good, with_repeats({100}), with_repeats({})};
+    std::vector others = {good,
+                          good,
+                          good,
+                          good,
+                          good,
+                          good,
+                          good,
+                          good,
+                          good,
+                          with_repeats({100}),
+                          with_repeats({})};
     others[0].samples[1].problem = "no leader";
     others[1].samples[1].failed = 1;
     others[2].conditions = {{"reads", "50 % of the messages are gets"}};
     others[3].conditions = {{"wavetank", "a delay of 20ms"}};
     others[4].samples[0].refused = 99;
+    others[5].samples[2].others_percent = 11;
+    others[6].samples[2].steal_percent = 11;
+    others[7].samples[2].client_cpu = milliseconds(950);
     for (const ThroughputSession& other : others) {
         const ThroughputChange change = changes_between(good, other).at(0);
         EXPECT_EQ(loss_of(change, 1), Loss::Uncertain);

@@ -209,22 +209,35 @@ TEST(Throughput, ComparisonIsCellByCellAndAgainstTheBar) {
     EXPECT_TRUE(comparisons[0].met);
     EXPECT_DOUBLE_EQ(comparisons[1].ratio, 2);
     EXPECT_FALSE(comparisons[1].met);
-    EXPECT_FALSE(all_bars_met(session));
+    EXPECT_EQ(judge_bars(session), Goals::Missed);
     session.bars[0].percent_min = 200;
-    EXPECT_TRUE(all_bars_met(session));
+    EXPECT_EQ(judge_bars(session), Goals::Met);
+}
+
+TEST(Throughput, NoBarJudgesADisturbedMeasurement) {
+    for (const uint64_t percent : {100U, 900U}) {
+        for (const std::size_t system : {0U, 1U}) {
+            ThroughputSession session = two_systems();
+            session.samples.resize(2);
+            session.bars = {{.against = "other", .concurrency = 64, .percent_min = percent}};
+            session.samples[system].others_percent = 60;
+            EXPECT_EQ(judge_bars(session), Goals::Unknown);
+            EXPECT_THAT(throughput_markdown(session), HasSubstr("unknown: other programs"));
+        }
+    }
 }
 
 TEST(Throughput, BarIsMissedByAHigherTailOrByNoFigure) {
     ThroughputSession session = two_systems();
     session.bars = {{.against = "other", .concurrency = 64, .percent_min = 100}};
     session.samples[1].p99 = milliseconds(3);
-    EXPECT_FALSE(all_bars_met(session));
+    EXPECT_EQ(judge_bars(session), Goals::Missed);
     session.samples[1].p99 = milliseconds(1);
-    EXPECT_TRUE(all_bars_met(session));
+    EXPECT_EQ(judge_bars(session), Goals::Met);
     session.samples[1].problem = "crashed";
-    EXPECT_FALSE(all_bars_met(session));
+    EXPECT_EQ(judge_bars(session), Goals::Missed);
     session.bars[0].concurrency = 256;  // no sample has this concurrency
-    EXPECT_FALSE(all_bars_met(session));
+    EXPECT_EQ(judge_bars(session), Goals::Missed);
 }
 
 TEST(ThroughputTable, TextHasWhatFitsAndThenTheConditions) {

@@ -27,7 +27,6 @@
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/end_by_signal.h"
 #include "tools/wavetank/base/json_output.h"
-#include "tools/wavetank/base/old_names.h"
 #include "tools/wavetank/load/bench_output.h"
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/load/user_data.h"
@@ -142,45 +141,22 @@ std::optional<Error> choose_length(const Arguments& arguments, bench::Plan* plan
     return std::nullopt;
 }
 
-// Beside numbers of messages, which release b4c874ca does not accept, --warmup without a unit has
-// the meaning that it has in 82b04be.
-bool warmup_counts_messages(const Arguments& arguments, const bench::Plan& plan) {
-    return bench::has_counted_table(plan) && !option::kWarmupMessages.in(arguments) &&
-           read_number("--warmup", kOldWarmup.text(arguments)).ok();
-}
-
 std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) {
-    const bool counts = warmup_counts_messages(arguments, *plan);
     if (option::kWarmupDuration.in(arguments) || option::kWarmupMessages.in(arguments)) {
         for (bench::PlanTable& table : plan->tables) table.warmup.reset();
     }
     if (option::kWarmupDuration.in(arguments)) plan->warmup_messages.reset();
-    if (const std::string name = counts ? kOldWarmup.name : option::kWarmupMessages.name;
-        arguments.has(name)) {
-        const auto count =
-            read_number("--" + name, arguments.text(name), {.max = bench::PlanLimits::kMessages});
+    if (option::kWarmupMessages.in(arguments)) {
+        const auto count = read_number("--warmup-messages", option::kWarmupMessages.text(arguments),
+                                       {.max = bench::PlanLimits::kMessages});
         if (!count.ok()) return count.error();
         plan->warmup_messages = count.value();
     }
-    if (counts) return std::nullopt;
     const std::string text = option::kWarmupDuration.text(arguments);
     if (text != "0" && text != "0s")
         return read_option(arguments, option::kWarmupDuration.name, &plan->warmup);
     plan->warmup = Duration{};
     return std::nullopt;
-}
-
-// In the first release, --warmup was a number of messages. Returns a notice if the value looks like
-// one: it has no unit, and it is large.
-std::string warmup_notice(const Arguments& arguments, const bench::Plan& plan) {
-    constexpr uint64_t kUsualSecondsMax = 10;
-    const Result<uint64_t> number = read_number("--warmup", kOldWarmup.text(arguments), {.min = 1});
-    if (!number.ok()) return "";
-    if (number.value() <= kUsualSecondsMax || warmup_counts_messages(arguments, plan)) return "";
-    return fmt::format(
-        "notice: --warmup {0} means {0} seconds before each measurement. For {0} messages, write "
-        "--warmup-messages {0}; for seconds, --warmup-duration {0}s\n",
-        number.value());
 }
 
 std::optional<Error> read_numbers(const Arguments& arguments, bench::Plan* plan) {
@@ -367,7 +343,7 @@ Result<std::optional<Predictor>> make_predictor(const Program& program, Argument
                                                 const std::string& folder) {
     if (!option::kPredict.in(arguments)) return std::optional<Predictor>();
     const Predictor::Load load{read_delay(arguments).value(), plan.reads_percent};
-    std::string file = option::kCalibration.text(arguments);
+    std::vector<std::string> settings = {"@" + option::kCalibration.text(arguments)};
     if (!option::kCalibration.in(arguments)) {
         for (const char* name : {option::kCluster.name, option::kHosts.name}) {
             if (!arguments.has(name)) continue;
@@ -378,13 +354,13 @@ Result<std::optional<Predictor>> make_predictor(const Program& program, Argument
         const auto system = make_system(program, arguments, folder);
         if (!system.ok()) return system.error();
         const EndBySignal signals(program.err, folder, "nothing was measured yet");
-        const auto times =
-            bench::measure_machine({*system.value(), folder, kCalibrationTime, program.err});
-        if (!times.ok()) return times.error();
-        file = folder + "/calibration";
-        if (auto error = write_file(file, bench::settings_for(times.value()))) return Error{*error};
+        auto found = bench::calibrate(
+            {*program.engine, *system.value(), folder, kCalibrationTime, program.err});
+        if (!found.ok()) return found.error();
+        settings = std::move(found.value());
     }
-    Result<Predictor> predictor = Predictor::make(*program.engine, file, load);
+    if (option::kHosts.in(arguments)) settings.emplace_back("processor.shared_cores=0");
+    Result<Predictor> predictor = Predictor::make(*program.engine, settings, load);
     if (!predictor.ok()) return predictor.error();
     return std::optional(std::move(predictor.value()));
 }
@@ -403,7 +379,6 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments, st
     Result<bench::Plan> plan = read_plan(arguments);
     if (!plan.ok()) return plan.error();
     for (const std::string& notice : plan.value().notices) program.err << notice << "\n";
-    program.err << warmup_notice(arguments, plan.value());
     const Result<WantedHosts> wanted = read_wanted_hosts(arguments, plan.value());
     if (!wanted.ok()) return wanted.error();
     const bool on_hosts = option::kHosts.in(arguments);

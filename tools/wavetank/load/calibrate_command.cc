@@ -32,10 +32,10 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
          .directory = directory,
          .examples = program.examples});
     const EndBySignal signals(program.err, directory, "nothing was written");
-    const Result<bench::MachineTimes> times =
-        bench::measure_machine({servers, directory, duration, program.err});
-    if (!times.ok()) {
-        program.err << times.error().message << "\n";
+    const Result<std::vector<std::string>> settings =
+        bench::calibrate({*program.engine, servers, directory, duration, program.err});
+    if (!settings.ok()) {
+        program.err << settings.error().message << "\n";
         return kExitFailed;
     }
     std::string text =
@@ -44,7 +44,7 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
     for (const auto& [name, words] : bench::machine_conditions()) {
         text += fmt::format("# {}: {}\n", name, words);
     }
-    text += bench::settings_for(times.value());
+    for (const std::string& setting : settings.value()) text += setting + "\n";
     program.out << text << std::flush;
     const auto problem =
         option::kTo.in(arguments) ? write_whole(option::kTo.text(arguments), text) : std::nullopt;
@@ -58,9 +58,9 @@ constexpr CommandRow kCalibrateRows[] = {
     row::text(R"(usage: wavetank calibrate [OPTIONS]
 
 Measures the timings that the simulator needs to model this machine: a disk
-sync, a loopback round trip, and a server's CPU time per event-loop turn,
-message and byte. Prints them as scenario settings. It starts three real servers
-nine times, and needs an idle machine for about 20 seconds.
+sync, and a server's CPU time per event-loop turn, sync,
+message and byte. Prints them as scenario settings. It starts real clusters of
+three and seven servers, and needs an idle machine for about a minute.
 
 )"),
     row::output(option::kTo, "write the settings to this file"),
