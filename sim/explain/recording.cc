@@ -4,18 +4,11 @@
 #include <algorithm>
 
 #include "core/quorum/configuration.h"
-#include "core/wire/newer_fields.h"
 #include "sim/network/message_digest.h"
 #include "sim/observe/words.h"
 
 namespace wavetank {
 namespace {
-
-// A link may leave out the newer fields of a message.
-uint64_t digest_on_any_link(Message message) {
-    clear_newer_fields(message);
-    return digest_of(message);
-}
 
 using MarkKind = Recording::Kind;
 
@@ -231,7 +224,7 @@ void Recorder::on_durable(ServerId server, WriteId upto) {
 void Recorder::on_step(const Observation& now) {
     Moments::on_step(now);
     if (const auto* recv = std::get_if<Recv>(now.input))
-        arrive(now.server, recv->from, digest_on_any_link(recv->message));
+        arrive(now.server, recv->from, digest_of(recv->message));
     set_state(now.server, {.role = now.role,
                            .term = now.current_term,
                            .voted_for = now.voted_for,
@@ -274,7 +267,7 @@ void Recorder::on_send(ServerId from, const Send& send) {
     Moments::on_send(from, send);
     Recording::Flight flight{.came = {}, .from = from, .to = send.to};
     flight.type = name_of(send.message);
-    flight.digest = digest_on_any_link(send.message);
+    flight.digest = digest_of(send.message);
     const auto* append = std::get_if<AppendEntries>(&send.message);
     if (append != nullptr && !append->entries.empty()) {
         flight.first = append->entries.first_index();

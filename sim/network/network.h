@@ -92,7 +92,6 @@ class Network {
     // Those that a cut has lost, or that a clog has held back.
     uint64_t hindered(Direction direction) const { return link_of(direction).hindered; }
     void on_lost(Direction direction) {
-        link_of(direction).greeted = false;
         ++link_of(direction).lost;
         if (is_cut(direction)) ++link_of(direction).hindered;
     }
@@ -110,10 +109,6 @@ class Network {
         uint64_t overflows = 0;    // messages that did not fit into a queue
     };
     const Congestion& congestion() const { return congestion_; }
-    // A real connection loses a message only when it breaks. On the next one, the sender leaves out
-    // some fields until it hears the other end (core/wire/newer_fields.h).
-    bool greeted(Direction direction) const { return link_of(direction).greeted; }
-    void on_heard(Direction direction) { link_of({direction.to, direction.from}).greeted = true; }
     // Draws whether a message that arrives now is kept for later (LinkQuality::hold).
     bool holds_next(Direction direction) { return any_holds_ && draw_hold(direction); }
     // Adds each fault of a message to `faults`, which must outlive the network. A run in which
@@ -171,7 +166,6 @@ class Network {
         Duration distance;
         uint32_t cuts = 0;
         bool clogged = false;
-        bool greeted = false;
         std::vector<EventQueue::What> held;
         uint64_t hindered = 0;
         uint64_t lost = 0;

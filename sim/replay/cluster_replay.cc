@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/wire/newer_fields.h"
 #include "sim/network/message_digest.h"
 #include "sim/observe/words.h"
 
@@ -14,7 +13,9 @@ namespace {
 
 // The same for the sender and for the receiver.
 uint64_t name_of_message(Message message) {
-    clear_newer_fields(message);
+    // Recordings of 0.7.0 and earlier may have these two only at the sender.
+    if (auto* append = std::get_if<AppendEntries>(&message)) append->time = {};
+    if (auto* reply = std::get_if<PreVoteReply>(&message)) reply->longer_log = false;
     uint64_t start = 0;  // digest_of leaves it out
     if (const auto* request = std::get_if<RequestVote>(&message)) start = request->start;
     if (const auto* reply = std::get_if<RequestVoteReply>(&message)) start = reply->start;

@@ -6,7 +6,6 @@
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
 #include "core/base/visit.h"
-#include "core/wire/newer_fields.h"
 #include "sim/kernel/bandwidth.h"
 #include "sim/network/message_digest.h"
 #include "sim/network/payloads.h"
@@ -272,7 +271,6 @@ void World::deliver(Node& node, const EventQueue::What& input) {
         const Input& message = peer_flights_[input.subject].input;
         const Recv& recv = *std::get_if<Recv>(&message);
         give(node, TraceKind::Deliver, recv.from, [&] { return words_of_arrival(recv); });
-        network_.on_heard({peer_flights_[input.subject].from, node.position()});
         pair_coverage_.on_arrival(node.position(), recv.message, peer_flights_[input.subject].sent);
         node.on_message({.input = &message});
         peer_flights_.give_back(input.subject);
@@ -370,7 +368,6 @@ void World::send(uint32_t from, Send& send) {
             return observer()->on_malformed(ServerId(from + 1), *different);
         }
     }
-    if (!network_.greeted({from, to})) clear_newer_fields(send.message);
     if (!held_.empty()) release_held(from, &send.message);
     uint64_t bytes = 0;  // only on a link with a limited bandwidth
     const auto arrivals =

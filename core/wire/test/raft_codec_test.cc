@@ -344,14 +344,13 @@ TEST(RaftCodec, AHeadThatIsTooLarge) {
     EXPECT_THAT(refusal_of(head), HasSubstr("over the limit of 65536"));
 }
 
-// If this fails, a field was added: clear_newer_fields (newer_fields.h) must know it.
-TEST(RaftSchema, AllNewerFieldsAreKnown) {
+// The last release refuses a field that it does not know, so a new one breaks a rolling upgrade.
+TEST(RaftSchema, HasOnlyTheFieldsOfTheLastRelease) {
     const google::protobuf::FileDescriptor& file = *wire::RaftMessage::descriptor()->file();
     int fields = 0;
     for (int i = 0; i < file.message_type_count(); ++i)
         fields += file.message_type(i)->field_count();
-    constexpr int kOfTheRelease = 92;
-    EXPECT_EQ(fields, kOfTheRelease + 2);
+    EXPECT_EQ(fields, 94);
 }
 
 }  // namespace

@@ -443,7 +443,8 @@ std::optional<std::string> RunSession::write_reports() {
         if (out.flush() && verdict_of(session_) != Verdict::Pass)
             notes_ += fmt::format("{} shows all runs in a browser\n", reports.html_file);
     });
-    write_report(request_.json_file, &problem,
+    if (request_.json_out) write_json(request_.json_out(), session_);
+    write_report(request_.json_out ? "" : request_.json_file, &problem,
                  [&](std::ostream& out) { write_json(out, session_); });
     write_report(request_.digests_file, &problem,
                  [&](std::ostream& out) { write_digest_list(out, session_); });

@@ -25,7 +25,7 @@ plan() {
     done
 }
 up() {
-    "$program" serve --id "$1" --cluster file --data "disk/$1" "${@:2}" 2>>"$1.log" &
+    "$program" serve --id "$1" --cluster file --dir "disk/$1" "${@:2}" 2>>"$1.log" &
     pid[$1]=$!
 }
 down() {
@@ -141,7 +141,7 @@ settled() {
 }
 
 restore() {
-    local before=0 now call=(restore saved --cluster file --id 1 --data disk/1)
+    local before=0 now call=(restore saved --cluster file --id 1 --dir disk/1)
     with_data
     ends 0 backup --cluster file saved
     down 1
@@ -181,7 +181,7 @@ different_backups() {
     down 1
     rm -r disk/1
     plan 12 VOTER VOTER
-    for id in 1 2; do ends 0 restore $id --cluster file --id $id --data disk/$id; done
+    for id in 1 2; do ends 0 restore $id --cluster file --id $id --dir disk/$id; done
     up 1 && up 2
     eventually status_says 'restored from different backups'
 }
@@ -195,24 +195,24 @@ owners() {
     printf '#!/bin/sh\nexec setpriv --reuid 61001 --regid 61001 --clear-groups ./copy "$@"\n' >as_user
     chmod +x as_user
     program=./as_user
-    ends 1 serve --id 1 --cluster file --data disk/1
+    ends 1 serve --id 1 --cluster file --dir disk/1
     says 'its owner is root'
     rm -r disk/1
     chown 61001 disk
     plan 12 VOTER
-    program=$root ends 0 restore saved --cluster file --id 1 --data disk/1
+    program=$root ends 0 restore saved --cluster file --id 1 --dir disk/1
     up 1 && is_whole && down 1
     plan 13 VOTER
     mkdir disk/1/of_root
-    program=$root ends 0 recover --cluster file --data disk/1 --yes
+    program=$root ends 0 recover --cluster file --dir disk/1 --yes
     [[ $(find disk/1 -user root) == disk/1/of_root ]] || fail "only new files must change their owner"
     chmod 400 disk/1/raft.db
-    ends 1 serve --id 1 --cluster file --data disk/1
+    ends 1 serve --id 1 --cluster file --dir disk/1
     says 'its mode is 400'
 }
 
 recover() {
-    local call=(recover --cluster file --yes --data)
+    local call=(recover --cluster file --yes --dir)
     with_three
     down 1
     is_whole
@@ -243,13 +243,13 @@ two_recoveries() {
     with_three
     down 1 2 3
     plan 12 VOTER VOTER VOTER
-    for id in 1 2 3; do ends 0 recover --cluster file --yes --data disk/$id; done
+    for id in 1 2 3; do ends 0 recover --cluster file --yes --dir disk/$id; done
     up 1
     is_whole
-    ends 1 serve --id 3 --cluster file --data disk/3
+    ends 1 serve --id 3 --cluster file --dir disk/3
     says 'the cluster is split'
     down 1
-    ends 1 serve --id 3 --cluster file --data disk/3
+    ends 1 serve --id 3 --cluster file --dir disk/3
     says 'remove disk/3/split-of-12'
     up 1
     is_whole
@@ -268,7 +268,7 @@ two_recoveries() {
 }
 
 create() {
-    local call=(serve --id 1 --cluster file --data disk/1 --create)
+    local call=(serve --id 1 --cluster file --dir disk/1 --create)
     plan 11 VOTER SPARE SPARE
     fill 0
     ends 1 "${call[@]}"
@@ -307,18 +307,18 @@ empty_founders() {
 }
 
 adopt() {
-    local call=(serve --id 1 --cluster file --data disk/1 --adopt)
+    local call=(serve --id 1 --cluster file --dir disk/1 --adopt)
     plan 11 VOTER SPARE
     program=$queue up 1 --create
     eventually status_says leader
     down 1
-    ends 1 serve --id 2 --cluster file --data disk/1 --adopt
+    ends 1 serve --id 2 --cluster file --dir disk/1 --adopt
     says 'belongs to server 1'
     is_cut_off_at 16 "${call[@]}"
     fill 0
     ends 1 "${call[@]}"
     rm disk/ballast
-    ends 1 serve --id 1 --cluster file --data disk/1
+    ends 1 serve --id 1 --cluster file --dir disk/1
     says 'belongs to the application'
     up 1 --adopt && client put key1 precious && down 1
     up 1 --adopt && is_whole
@@ -353,8 +353,8 @@ members() {
 remove() {
     umount disk && chmod 1777 disk
     on a mount -t tmpfs -o size=$((100 * 2 ** 20 + $(stat -Lc %s "$program"))) tmpfs disk
-    ends 0 cluster start --dir far --hosts a,b --data "$PWD/disk"
-    ends 0 cluster start --dir other --hosts a --data "$PWD/disk" --port 7201
+    ends 0 cluster start --dir far --hosts a,b --host-dir "$PWD/disk"
+    ends 0 cluster start --dir other --hosts a --host-dir "$PWD/disk" --port 7201
     ends 0 client --cluster other put key1 precious
     ends 1 cluster remove --dir other
     ends 0 cluster stop --dir far
@@ -370,25 +370,25 @@ remove() {
 }
 
 bench() {
-    local call=(bench cluster --cluster file --payload 4 --concurrency 4 --repeats 1 --warmup 10ms)
+    local call=(bench cluster --cluster file --payload 4 --concurrency 4 --repeats 1 --warmup-duration 10ms)
     with_data
-    for round in 1 2; do ends 0 "${call[@]}" --messages 20 --out $round.sqlite; done
-    timeout -s KILL 1 "$program" "${call[@]}" --duration 1m --out 3.sqlite >out 2>err || true
+    for round in 1 2; do ends 0 "${call[@]}" --messages 20 --results $round.sqlite; done
+    timeout -s KILL 1 "$program" "${call[@]}" --duration 1m --results 3.sqlite >out 2>err || true
     is_whole
     # Not `fill`: the server may take room at this moment.
     ! dd if=/dev/zero of=disk/ballast bs=1M 2>err || fail "the disk is not full"
-    ! "$program" bench cluster --cluster file --payload 500KiB --concurrency 1 --repeats 1 --warmup 10ms --duration 3s \
-        --out 4.sqlite >out 2>err || fail "a full disk was measured"
+    ! "$program" bench cluster --cluster file --payload 500KiB --concurrency 1 --repeats 1 --warmup-duration 10ms --duration 3s \
+        --results 4.sqlite >out 2>err || fail "a full disk was measured"
     wait "${pid[1]}" || true
     rm disk/ballast
     up 1 && is_whole && down 1
     rm -r disk/1
     program=$queue
     up 1 --create
-    ends 0 "${call[@]}" --messages 20 --out 5.sqlite
-    ends 64 "${call[@]}" --messages 20 --out 6.sqlite
+    ends 0 "${call[@]}" --messages 20 --results 5.sqlite
+    ends 64 "${call[@]}" --messages 20 --results 6.sqlite
     says 'the cluster has data'
-    ends 0 "${call[@]}" --messages 20 --out 6.sqlite --yes
+    ends 0 "${call[@]}" --messages 20 --results 6.sqlite --yes
 }
 
 torture() {
@@ -396,15 +396,15 @@ torture() {
     ends 0 client --cluster disk/c put k1 precious
     ends 64 torture --dir disk/c --disasters
     # Without --foreground it would get a second signal, which ends it at once.
-    timeout --foreground -s INT 3 "$program" torture --dir disk/c --lanes 1 >out 2>err || says interrupted
+    timeout --foreground -s INT 3 "$program" torture --dir disk/c --concurrency 1 >out 2>err || says interrupted
     ends 0 cluster stop --dir disk/c
     fill 0
-    ends 64 torture --dir disk/c --seconds 1
+    ends 64 torture --dir disk/c --duration 1s
     rm disk/ballast
     ends 0 cluster start --dir disk/c
     ends 0 client --cluster disk/c get k1 && says '^precious$'
     program=$queue
-    for round in 1 2; do ends 0 torture --dir disk/q --port 7301 --seconds 1 --seed $round; done
+    for round in 1 2; do ends 0 torture --dir disk/q --port 7301 --duration 1s --seed $round; done
     ends 0 cluster start --dir disk/q
     ends 0 client --cluster disk/q put mail 1 0 60 precious
     ends 64 torture --dir disk/q
@@ -446,7 +446,7 @@ is_older_than() {
 descriptors() {
     options='snapshot_entries: 5'
     plan 11 VOTER
-    (ulimit -n 256 && exec "$program" serve --id 1 --cluster file --data disk/1 --create 2>1.log) &
+    (ulimit -n 256 && exec "$program" serve --id 1 --cluster file --dir disk/1 --create 2>1.log) &
     client put key1 precious
     python3 - "$!" <<'END'
 import os, socket, sys, urllib.request
