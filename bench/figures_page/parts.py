@@ -29,7 +29,16 @@ CONTROL_SEEDS = 2000
 # The sources of each thorough adapter, below scenarios/systems.
 ADAPTERS = (["etcd/*.go"], ["hashicorp/*.go"],
             ["libraft/adapter.cc", "libraft/thorough.cc", "libraft/common.h"])
-PREDICTED = ("--servers 3", "--servers 3 --delay 2ms", "--servers 5 --delay 10ms --reads 50")
+# Options, payloads, and messages in flight. The model was not tuned to the last six.
+PREDICTED = (("--servers 3", "200,4096", "4,256"),
+             ("--servers 3 --delay 2ms", "200,4096", "4,256"),
+             ("--servers 5 --delay 10ms --reads 50", "200,4096", "4,256"),
+             ("--servers 5", "1000", "16"),
+             ("--servers 7", "100", "64"),
+             ("--servers 3 --reads 50", "2000", "32"),
+             ("--servers 5 --reads 20", "64", "2"),
+             ("--servers 3 --delay 1ms", "8192", "128"),
+             ("--servers 9 --delay 5ms --reads 90", "500", "8"))
 
 Command = Sequence[str | pathlib.Path]
 
@@ -143,15 +152,15 @@ def prediction(run: Run) -> Section:
     calibration = run.folder / "calibration.settings"
     run.rounds.run(lambda: call([PROGRAMS / "wavetank", "calibrate", "--to", calibration]))
 
-    def report(options: str) -> Any:
+    def report(options: str, payloads: str, in_flight: str) -> Any:
         return json.loads(call([
             PROGRAMS / "wavetank", "bench", "cluster", "--predict", "--calibration", calibration,
-            "--duration", "1s", "--warmup-duration", "300ms", "--payload", "200,4096",
-            "--concurrency", "4,256", "--dir", run.folder, *options.split(),
+            "--duration", "1s", "--warmup-duration", "300ms", "--payload", payloads,
+            "--concurrency", in_flight, "--dir", run.folder, *options.split(),
             "--results", run.new_file(".sqlite"), "--json", "-"]))
 
-    reports = {options: run.rounds.run(functools.partial(report, options), lambda r: r["samples"])
-               for options in (PREDICTED[:1] if run.quick else PREDICTED)}
+    reports = {cells[0]: run.rounds.run(functools.partial(report, *cells), lambda r: r["samples"])
+               for cells in (PREDICTED[:1] if run.quick else PREDICTED)}
     return sections.prediction(reports, run.rounds, origin("prediction", run))
 
 

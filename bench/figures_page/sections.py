@@ -263,7 +263,8 @@ def prediction(reports: dict[str, Any], rounds: Rounds, origin: str) -> Section:
         "The simulator can [predict](throughput.md#prediction) the speed of real servers. Each row "
         "has a real measurement of `wavetank bench cluster` with the options in the first column. "
         "An error of +20% means that the predicted value was 20% above the real one to its left. "
-        "The calibration uses none of these cases.",
+        "The calibration uses none of these cases. The last six were chosen before the model of "
+        "the processor was adjusted, and were measured only afterwards.",
         table(["options", "bytes", "in flight", "messages/s", "error", "p50, ms", "error"], rows,
               text_columns=1),
         rounds.check(rates), origin], complete=True)

@@ -122,18 +122,22 @@ Duration time_of(double nanos) {
     return nanoseconds(std::max<int64_t>(std::llround(nanos), 1));
 }
 
+std::string log_normal(double median, double spread) {
+    return fmt::format(R"({{ lognormal {{ median: "{}" p84: "{}" }} }})",
+                       to_string(time_of(median)), to_string(time_of(median * spread)));
+}
+
 // A message over the loopback is mostly work for the processors, so links get little time.
 std::vector<std::string> settings_for(const Costs& costs) {
+    constexpr double kSpread = 1.5;  // with constant times, groups of clients stay in step for ever
     const auto text = [](double nanos) { return to_string(time_of(nanos)); };
     const auto rate = [](double nanos) {
         return std::to_string(seconds(kLargeBytes).nanos / time_of(nanos).nanos);
     };
-    const double disk = costs.write - costs.sync;
-    return {fmt::format(R"(disk.write={{ lognormal {{ median: "{}" p84: "{}" }} }})", text(disk),
-                        text(disk * costs.disk_spread)),
-            "network.latency=" + text(costs.turn / 4),
+    return {"disk.write=" + log_normal(costs.write - costs.sync, costs.disk_spread),
+            "network.latency=" + log_normal(costs.turn / 4, kSpread),
             "client_network.latency=" + text(costs.turn / 4),
-            "processor.turn=" + text(costs.turn),
+            "processor.turn=" + log_normal(costs.turn, kSpread),
             "processor.input=" + text(costs.input),
             "processor.sync=" + text(costs.sync),
             "processor.bytes_per_second=" + rate(costs.large_input),

@@ -216,9 +216,10 @@ TEST(Throughput, ComparisonIsCellByCellAndAgainstTheBar) {
 
 TEST(Throughput, NoBarJudgesADisturbedMeasurement) {
     for (const uint64_t percent : {100U, 900U}) {
-        for (const std::size_t system : {0U, 1U}) {
+        for (const std::size_t system : {0U, 3U}) {
             ThroughputSession session = two_systems();
-            session.samples.resize(2);
+            std::erase_if(session.samples,
+                          [](const auto& each) { return each.cell.payload_bytes != 4; });
             session.bars = {{.against = "other", .concurrency = 64, .percent_min = percent}};
             session.samples[system].others_percent = 60;
             EXPECT_EQ(judge_bars(session), Goals::Unknown);

@@ -111,8 +111,9 @@ TEST(FiguresAgain, AgreeWithRunAndMeasure) {
             return nanoseconds(static_cast<int64_t>(figures.at(name).mean()));
         };
         // Not every random fault has a line in the trace, so the measured time may begin earlier.
-        const Window window{seen.end - time_of("measured_time"), seen.end};
-        ASSERT_LE(window.begin, std::min(seen.first_leader, seen.first_stop));
+        const Duration measured = time_of("measured_time");
+        const Window window{std::min({seen.end - measured, seen.first_leader, seen.first_stop}),
+                            seen.end};
         if (window.begin == window.end) continue;
 
         Duration leaderless;
@@ -130,10 +131,18 @@ TEST(FiguresAgain, AgreeWithRunAndMeasure) {
         const auto answers = std::ranges::count_if(history, [&](const Operation& each) {
             return each.outcome == OperationOutcome::Ok && each.completed_at <= window.end;
         });
+        // Only the first client's search for the leader is left out.
+        const Operation* first = nullptr;
+        for (const Operation& each : history) {
+            if (each.outcome != OperationOutcome::Ok) continue;
+            if (first == nullptr || each.completed_at < first->completed_at) first = &each;
+        }
+        EXPECT_LE(window.end - window.begin - measured,
+                  first == nullptr
+                      ? Duration()
+                      : first->completed_at - std::max(first->invoked_at, window.begin));
         EXPECT_NEAR(static_cast<double>(figures.at("throughput").mean()),
-                    static_cast<double>(answers) * 1e15 /
-                        static_cast<double>((window.end - window.begin).nanos),
-                    1);
+                    static_cast<double>(answers) * 1e15 / static_cast<double>(measured.nanos), 1);
         compare_latencies(history, window, figures);
     }
     EXPECT_GE(long_outages, 10);

@@ -125,9 +125,10 @@ TEST(Figures, PendingWritesShareASync) {
     const std::string text = R"(
         clients { count: 40 think { constant: "0s" } mix { put: 1 } keys: 1000 }
         server_disk { server: 1 quality { write { constant: "20ms" } } }
-        servers: 1 duration: "3s")";
+        servers: 1 step { at: "3s" wait {} })";
     auto figures = figures_of_text(text);
-    EXPECT_LE(figures["write_max"], 2 + 2 * 20);
+    EXPECT_LE(figures["write_max"], 2 + 3 * 20)
+        << "a place among the writes in flight, and two syncs";
     EXPECT_LT(figures["syncs_per_commit"], 0.1);
     EXPECT_EQ(figures, figures_of_text(text + " processor {}"));
 }
@@ -135,7 +136,7 @@ TEST(Figures, PendingWritesShareASync) {
 TEST(Figures, ServersThatShareACoreWaitForEachOther) {
     const auto latency = [](const std::string& cores) {
         return figures_of_text(std::string(kOneWriter) + R"(
-            servers: 5 duration: "3s" processor { sync: "10ms" shared_cores: )" +
+            servers: 5 step { at: "3s" wait {} } processor { sync: "10ms" shared_cores: )" +
                                cores + "}")["write_p50"];
     };
     EXPECT_EQ(latency("0"), 14 + 10);
@@ -146,14 +147,14 @@ TEST(Figures, ServersThatShareACoreWaitForEachOther) {
 TEST(Figures, RepliesTakeTheTimeOfTheProcessor) {
     auto figures = figures_of_text(R"(
         clients { count: 8 think { constant: "0s" } mix { get: 50 put: 1 } keys: 1 value_bytes: 10000 }
-        processor { reply_bytes_per_second: 1000000 } duration: "5s")");
+        processor { reply_bytes_per_second: 1000000 } step { at: "5s" wait {} })");
     EXPECT_NEAR(figures["throughput"], 100, 5);
 }
 
 TEST(Figures, LanesShareTheLinkOfTheirClient) {
     for (const std::string patient : {"", "patient: false"}) {
         const auto setup = setup_of_text(R"(
-            client_network { bytes_per_second: 100000 } measure { warmup: "1s" } duration: "5s"
+            client_network { bytes_per_second: 100000 } measure { warmup: "1s" } step { at: "5s" wait {} }
             clients { count: 2 lanes: 8 think { constant: "0s" } mix { put: 1 } value_bytes: 900 )" +
                                          patient + "}");
         FigureValues values;
@@ -164,23 +165,25 @@ TEST(Figures, LanesShareTheLinkOfTheirClient) {
 
 TEST(Figures, RatesLeaveOutIdleTime) {
     const std::string writer = R"(clients { count: 1 mix { put: 1 } think { constant: "6ms" } )";
-    auto busy = figures_of_text(writer + "}");
+    auto busy = figures_of_text(writer + "}" + kUntilEight);
     EXPECT_NEAR(busy["throughput"], 1000.0 / (14 + 6), 0.2) << "thinking is no idle time";
     const std::string pause =
-        R"(} step { at: "2s" stop_clients {} } step { at: "9s" start_clients {} })";
+        R"(} step { at: "2s" stop_clients {} } step { at: "7s" start_clients {} })";
     for (const std::string& rest : {std::string("operations_max: 100 }"), pause}) {
-        auto figures = figures_of_text(writer + rest);
+        auto figures = figures_of_text(writer + rest + kUntilEight);
         EXPECT_LT(figures["measured_time"], 2100);
         for (const char* rate : {"throughput", "messages_per_commit", "bytes_per_commit"})
             EXPECT_NEAR(figures[rate] / busy[rate], 1, 0.03) << rate << rest;
     }
-    EXPECT_FALSE(figures_of_text(writer + "operations_max: 5 }").contains("throughput"));
+    EXPECT_FALSE(
+        figures_of_text(writer + "operations_max: 5 }" + kUntilEight).contains("throughput"));
 }
 
 TEST(Figures, AShortBurstDoesNotPayForTheFirstElection) {
     const auto setup = setup_of_text(R"(
         servers: 1 client_network { latency { constant: "1ms" } } disk { write { constant: "2ms" } }
-        clients { count: 1 operations_max: 5 mix { put: 1 } think { constant: "0s" } })");
+        clients { count: 1 operations_max: 5 mix { put: 1 } think { constant: "0s" } }
+        step { at: "2s" wait {} })");
     for (uint64_t seed = 1; seed <= 5; ++seed) {
         FigureValues values;
         run_simulation(setup, seed, {.figures = &values});

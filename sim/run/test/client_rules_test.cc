@@ -13,6 +13,7 @@ class ClientRulesTest : public testing::Test {
  protected:
     static wavetank::Setup setup() {
         wavetank::Setup setup;
+        setup.workload.patient = false;
         setup.workload.request_timeout = milliseconds(100);
         setup.workload.operation_timeout = seconds(1);
         setup.workload.backoff = {.kind = LatencyKind::Constant, .base = milliseconds(10)};

@@ -266,7 +266,7 @@ TEST(NodeDisk, TornKeepsTheBeginningOfAWrite) {
                         DiskWatcher::Found::APartOfAWrite}));
 }
 
-TEST(NodeDisk, WritesAreDoneOneAfterTheOther) {
+TEST(NodeDisk, SyncsAreDoneOneAfterTheOtherAndTakeAllWritesThatWait) {
     class Times final : public Observer {
      public:
         explicit Times(const World*& world) : world_(world) {}
@@ -293,9 +293,10 @@ TEST(NodeDisk, WritesAreDoneOneAfterTheOther) {
         small.run_for(microseconds(500));
     }
     small.run_for(seconds(1));
-    ASSERT_GE(times.ids.size(), 4U);
+    ASSERT_GE(times.ids.size(), 3U);
+    EXPECT_GT(times.ids.back(), times.ids.size());
     for (std::size_t i = 1; i < times.ids.size(); ++i) {
-        EXPECT_EQ(times.ids[i], times.ids[i - 1] + 1);
+        EXPECT_GT(times.ids[i], times.ids[i - 1]);
         EXPECT_GE(times.at[i] - times.at[i - 1], milliseconds(4));
     }
     EXPECT_EQ(small.raft(0).durable_index(), small.raft(0).log().last_index());
