@@ -27,6 +27,8 @@ namespace {
 constexpr std::size_t kGatheredMax = 1 << 20;
 // SQLite itself writes at most 64 KiB at once. Its VFS for Unix does not accept 128 KiB.
 constexpr std::size_t kWriteMax = 120 << 10;
+constexpr std::size_t kSectorBytesMax = 4096;
+static_assert(kWriteMax % kSectorBytesMax == 0);
 
 struct OpenFile {
     sqlite3_file base;
@@ -67,13 +69,17 @@ int write_below(sqlite3_file* base, std::string_view bytes, sqlite3_int64 offset
     return code;
 }
 
+// A write ends where a sector ends, so that a crash leaves the header of a frame whole within each
+// sector. The audit of the log relies on that (wal_audit.cc).
 int write_gathered(sqlite3_file* base) {
     OpenFile& file = opened(base);
     int code = SQLITE_OK;
-    for (std::size_t at = 0; at < file.gathered.size() && code == SQLITE_OK; at += kWriteMax) {
-        const std::size_t size = std::min(kWriteMax, file.gathered.size() - at);
-        code = write_below(base, {file.gathered.data() + at, size},
-                           file.offset + static_cast<sqlite3_int64>(at));
+    for (std::size_t at = 0; at < file.gathered.size() && code == SQLITE_OK;) {
+        const sqlite3_int64 offset = file.offset + static_cast<sqlite3_int64>(at);
+        const std::size_t room = kWriteMax - static_cast<std::size_t>(offset) % kSectorBytesMax;
+        const std::size_t size = std::min(room, file.gathered.size() - at);
+        code = write_below(base, {file.gathered.data() + at, size}, offset);
+        at += size;
     }
     file.gathered.clear();
     return code;

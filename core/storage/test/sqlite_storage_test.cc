@@ -373,6 +373,32 @@ TEST_F(SqliteStorageTest, FindsDamageInTheFrameThatEndsATransaction) {
     EXPECT_THAT(refusal(), HasSubstr("transactions that were durable are lost"));
 }
 
+// With pages of this size, each field of a frame's header begins a sector in one of 64 frames.
+TEST_F(SqliteStorageTest, ATransactionThatIsTornAtAnySectorIsNoDamage) {
+    constexpr std::size_t kSector = 512;
+    setup_.page_bytes = 512;
+    const SqliteDatabase::Place place{directory_.file("raft.db"), setup_.vfs};
+    open();
+    commit({append(1, 1, {command(1, "a")})});
+    const int64_t durable = audit_wal(place).value().committed;
+    commit({append(2, 2, {command(1, std::string(40'000, 'b'))})});
+    storage_.reset();
+    const std::string whole = directory_.read("raft.db-wal");
+    const auto begin = static_cast<std::size_t>(durable);
+    ASSERT_GT(whole.size(), begin + 64 * kSector);
+    for (std::size_t cut = (begin / kSector + 1) * kSector; cut < whole.size(); cut += kSector) {
+        const std::pair<std::size_t, std::size_t> losses[] = {
+            {begin, cut}, {cut, std::min(cut + kSector, whole.size())}, {cut, whole.size()}};
+        for (const auto& [from, to] : losses) {
+            directory_.write("raft.db-wal",
+                             std::string(whole).replace(from, to - from, to - from, '\x7f'));
+            const Result<WalExtent> audit = audit_wal(place);
+            ASSERT_TRUE(audit.ok()) << from << " to " << to << ": " << audit.error().message;
+            EXPECT_EQ(audit.value().committed, durable);
+        }
+    }
+}
+
 TEST_F(SqliteStorageTest, SqlitesLogStaysShort) {
     open();
     const std::string large(1 << 20, 'x');
