@@ -25,15 +25,12 @@ void check_order(const Block& block, const Span& low, const Span& high) {
 
 }  // namespace
 
-// A limit that was written is printed even if it has its usual value, because it has an effect.
-TextTree print_fields(const Options& options, const Options& usual, const Schema& schema) {
-    Options omitted = usual;
-    if (options.large_bursts && !usual.large_bursts) omitted.uncommitted_bytes_max = 0;
-    return print_fields<Options>(options, omitted, schema);
-}
-
 void check_fields(const Block& block, Options* options) {
-    if (block.has("uncommitted_bytes_max")) options->large_bursts = true;
+    if (bool interim = true; block.read("interim_leader", &interim) && !interim) {
+        block.notice("interim_leader",
+                     "interim_leader: false has no effect: a witness always leads until another "
+                     "voter has its log; remove the field");
+    }
     const std::size_t mistakes = block.notes().mistakes.size();
     const Span least{"election_timeout_min", options->election_timeout_min};
     check_order(block, least, {"election_timeout_max", options->election_timeout_max});

@@ -8,6 +8,5 @@
 namespace wavetank {
 
 void check_fields(const Block& block, Options* options);
-TextTree print_fields(const Options& options, const Options& usual, const Schema& schema);
 
 }  // namespace wavetank

@@ -8,9 +8,6 @@
 namespace wavetank {
 namespace {
 
-// Release b4c874ca takes every value but 0 for "joined".
-constexpr uint8_t kJoinedAndNeverLeads = 3;
-
 uint64_t plain(uint64_t number) {
     return number;
 }
@@ -85,8 +82,7 @@ std::string encode(const ServerStatus& status) {
     to.u32(status.server.value()).u8(static_cast<uint8_t>(status.role)).u64(status.term.value());
     to.u32(status.leader.value());
     ServerStatus::for_each_number(status, [&](auto number) { to.u64(plain(number)); });
-    const uint8_t joined = status.never_leads ? kJoinedAndNeverLeads : 1;
-    to.u8(status.joined ? joined : 0).u32(static_cast<uint32_t>(status.peers.size()));
+    to.u8(status.joined ? 1 : 0).u32(static_cast<uint32_t>(status.peers.size()));
     for (const ServerStatus::Peer& peer : status.peers) {
         to.u32(peer.server.value()).u64(peer.match.value()).u8(static_cast<uint8_t>(peer.state));
         put(to, peer.snapshot);
@@ -119,9 +115,7 @@ std::optional<ServerStatus> decode_server_status(std::string_view bytes) {
     ServerStatus::for_each_number(status, [&](auto& number) {
         number = std::remove_reference_t<decltype(number)>(from.u64());
     });
-    const uint8_t joined = from.u8();
-    status.joined = joined != 0;
-    status.never_leads = joined == kJoinedAndNeverLeads;
+    status.joined = from.u8() != 0;
     if (!read_peers(from, &status.peers)) return std::nullopt;
     status.arriving = read_snapshot(from);
     const std::optional<Configuration> configuration = read_configuration(from.rest());

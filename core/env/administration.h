@@ -6,7 +6,7 @@
 //   transfer  u32 target
 //   status    u32 server, u8 role, u64 term, u32 leader, then u64 each: base, last, durable,
 //             commit, applied, snapshot, configuration index, commits, syncs, sessions, digest;
-//             u8 joined (0: no; 1: yes; 3: yes, but it never leads), u32 peers,
+//             u8 joined (0: no; otherwise yes), u32 peers,
 //             for each of them: u32 server, u64 match, u8 state, snapshot; snapshot; rest
 //             configuration
 //   snapshot  u64 bytes, u64 of, u32 attempt
@@ -76,7 +76,6 @@ struct ServerStatus {
     // False: its disk was empty or was replaced by an older copy, and it has no vote until it has
     // caught up (HardState::joined).
     bool joined = true;
-    bool never_leads = false;  // it has joined, and never campaigns
     struct Peer {
         ServerId server;
         LogIndex match;

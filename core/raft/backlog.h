@@ -13,9 +13,6 @@ namespace wavetank {
 // While the oldest uncommitted entry is older than the minimum election timeout, the burst is this
 // many times smaller. It is not zero, so that a slow disk still gets many small commands at once.
 inline constexpr uint64_t kBurstsOfOldBacklog = 16;
-// With Options::large_bursts, only `uncommitted_bytes_max` limits a burst, except for this many
-// election timeouts after a backlog was old.
-inline constexpr int64_t kTimeoutsWithSmallBursts = 30;
 
 // The sum of the bytes that were added in the present period and in the one before.
 class RecentBytes {

@@ -72,6 +72,8 @@ void Raft::send_now(const DeferredMessage& deferred) {
             CHECK(voted_for() == deferred.to);
             // We may have found out since then that our disk is an older copy.
             if (!may_vote(deferred.two_voters)) return;
+            // The candidate can win only now, so it gets a whole timeout to tell us.
+            reset_election_deadline();
             send(deferred.to, RequestVoteReply{current_term(), true, deferred.start});
             return;
         case DeferredMessage::Kind::AckEntries: {

@@ -23,7 +23,6 @@ void Raft::check_invariants() const {
 
 void Raft::check_leader_invariants() const {
     CHECK(lead_->progress.size() == configuration().all().size() + lead_->departing.size());
-    CHECK(!options_.never_leads());
 }
 
 }  // namespace wavetank

@@ -119,7 +119,7 @@ void Raft::configuration_changed() {
 Progress Raft::new_member() {
     Progress progress(options_.window());
     progress.next_index = std::max(log_.last_index(), LogIndex(1));
-    progress.last_contact = now_;
+    progress.last_contact = progress.last_progress = now_;
     progress.epoch = ++lead_->epochs;
     return progress;
 }

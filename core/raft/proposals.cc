@@ -13,9 +13,10 @@ namespace {
 
 // One late answer to a forwarded proposal may be a lost message, but this many mean that the link
 // to the leader is full. Clients repeat their commands then, and the copies would keep it full. So
-// for some election timeouts, the follower leaves no more than these unanswered.
+// for some election timeouts, the follower leaves no more than these unanswered. If this many
+// requests in a row time out, even that is too much: its answers to the leader would wait behind
+// them. Then it sends its clients to the leader.
 constexpr std::size_t kFewForwards = 4;
-constexpr int64_t kTimeoutsWithFewForwards = 10;
 
 }  // namespace
 
@@ -48,9 +49,6 @@ bool Raft::has_backlog() {
     const Duration period = options_.election_timeout_min;
     const Instant oldest = log_.entry_at(commit_index_.next()).time;
     const bool is_old = saturated_difference(log_clock_.now(), oldest) > period;
-    if (is_old)
-        small_bursts_until_ = now_ + options_.election_timeout_max * kTimeoutsWithSmallBursts;
-    if (options_.large_bursts && now_ >= small_bursts_until_) return false;
     const uint64_t burst = options_.sizes.burst_bytes / (is_old ? kBurstsOfOldBacklog : 1);
     return lead_->uncommitted_bytes > lead_->committed_lately.sum(now_, period) + burst;
 }
@@ -82,6 +80,7 @@ void Raft::on(const Propose& propose) {
 
 bool Raft::may_forward(const Propose& propose) const {
     if (asked_proposals_.size() >= kFewForwards && now_ < few_forwards_until_) return false;
+    if (now_ < no_forwards_until_) return false;
     return options_.forward_proposals && !ended() && leader_ &&
            propose.commands.size() <= LogChunk::kEntries;
 }
@@ -124,6 +123,7 @@ void Raft::on_message(ServerId, const ForwardProposalReply& reply) {
         std::find_if(asked_proposals_.begin(), asked_proposals_.end(),
                      [&](const Asked& open) { return open.context == reply.context; });
     if (asked == asked_proposals_.end()) return;  // given up, or a repeated reply
+    unanswered_in_a_row_ = 0;
     const Asked proposal = *asked;
     asked_proposals_.erase(asked);
     if (!reply.accepted) {
@@ -195,11 +195,18 @@ void Raft::give_up_asked(bool everything) {
     for (const Asked& asked : asked_reads_) {
         if (over(asked)) news_.add(ReadDone{asked.ticket, false, LogIndex(), false});
     }
-    std::erase_if(asked_reads_, over);
+    std::size_t given_up = std::erase_if(asked_reads_, over);
     for (const Asked& asked : asked_proposals_) {
         if (over(asked)) news_.add(Outcome{asked.ticket, OutcomeKind::Unknown, LogIndex()});
     }
-    std::erase_if(asked_proposals_, over);
+    given_up += std::erase_if(asked_proposals_, over);
+    unanswered_in_a_row_ += given_up;
+    if (everything) {  // the next leader has another link
+        unanswered_in_a_row_ = 0;
+        no_forwards_until_ = now_;
+    } else if (given_up > 0 && unanswered_in_a_row_ >= kFewForwards) {
+        no_forwards_until_ = now_ + longest * kTimeoutsWithFewForwards;
+    }
 }
 
 // This server will not learn their outcome any more, and nobody must wait for ever.

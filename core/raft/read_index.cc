@@ -21,7 +21,8 @@ uint64_t Raft::new_context() {
 
 void Raft::on(const Read& read) {
     const bool may_ask = options_.follower_reads && !ended() && leader_ && leader_ != options_.id &&
-                         asked_reads_.size() < options_.pending_reads_max;
+                         asked_reads_.size() < options_.pending_reads_max &&
+                         now_ >= no_forwards_until_;
     if (role_ == Role::Leader || !may_ask) {
         start_read({read.ticket, ServerId(), 0, LogIndex()});
         return;
@@ -49,6 +50,7 @@ void Raft::on_message(ServerId, const ReadIndexReply& reply) {
         std::find_if(asked_reads_.begin(), asked_reads_.end(),
                      [&](const Asked& open) { return open.context == reply.context; });
     if (asked == asked_reads_.end()) return;  // given up, or a repeated reply
+    unanswered_in_a_row_ = 0;
     news_.add(ReadDone{asked->ticket, reply.ok, reply.index, reply.by_lease});
     asked_reads_.erase(asked);
 }

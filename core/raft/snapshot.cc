@@ -175,7 +175,7 @@ void Raft::on_message(ServerId from, const InstallSnapshotReply& reply) {
     if (role_ != Role::Leader || reply.term != current_term()) return;
     Progress* const progress = progress_of(from);
     if (progress == nullptr || reply.epoch != progress->epoch) return;
-    progress->last_contact = now_;
+    progress->last_contact = progress->last_progress = now_;
     const SnapshotTransfer::Snapshot& sent = progress->transfer.snapshot();
     // The reply belongs to a transfer that has ended.
     if (progress->state != ProgressState::Snapshot || sent.index != reply.index) return;

@@ -83,7 +83,6 @@ ServerStatus Replica::status() const {
     status.sessions = sessions().size();
     status.digest = machine_digest();
     status.joined = raft_.joined();
-    status.never_leads = raft_.joined() && raft_.options().never_leads();
     status.arriving = raft_.arriving_snapshot();
     status.configuration = raft_.configuration();
     for (const ServerId id : raft_.configuration().all()) {

@@ -106,19 +106,7 @@ std::string why_no_leader(const std::vector<ServerStatus>& answers) {
             "gone for good, use the command `recover` (docs/data.md).\n",
             members.to_string());
     }
-    const auto can_win = [&](const ServerStatus& candidate) {
-        return !candidate.never_leads && candidate.joined && members.is_voter(candidate.server) &&
-               are_majority(members, answers, [&](const ServerStatus& voter) {
-                   return voter.joined && voter.last <= candidate.last;
-               });
-    };
-    if (!newest.never_leads || std::ranges::any_of(answers, can_win)) return "";
-    return fmt::format(
-        "No leader: server {0} has the newest entries, but has priority 0 and never leads. Start "
-        "another server that has them. Or set `interim_leader: true` in the options of the "
-        "cluster's file, "
-        "or the priority of server {0} to 1, and restart it.\n",
-        newest.server.value());
+    return "";
 }
 
 }  // namespace wavetank

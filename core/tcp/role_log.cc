@@ -46,7 +46,6 @@ std::string words_of(const PeerLostEntries& lost) {
 void RoleLog::stepped(const Raft& raft, const Output& output) {
     for (const Event& event : output.events) tell(raft, event);
     tell_snapshots(raft);
-    if (raft.options().never_leads()) tell_refused_votes(raft, output);
     const bool follows = raft.leader() && raft.role() == Role::Follower;
     if (!follows || (followed_ == raft.leader() && followed_term_ == raft.current_term())) return;
     followed_ = raft.leader();
@@ -71,26 +70,6 @@ void RoleLog::tell(const Raft& raft, const Event& event) {
         log_(words_of(*lost));
     } else if (const auto* peer = std::get_if<PeerLostEntries>(&event)) {
         log_(words_of(*peer));
-    }
-}
-
-// One refusal is a part of many elections. Several in a row show that nobody else can win.
-void RoleLog::tell_refused_votes(const Raft& raft, const Output& output) {
-    constexpr uint64_t kFirstTold = 3;
-    constexpr uint64_t kToldEvery = 100;
-    if (raft.leader() || !raft.joined()) refused_votes_ = 0;
-    for (const Send& send : output.sends) {
-        const auto* reply = std::get_if<PreVoteReply>(&send.message);
-        if (reply == nullptr) continue;
-        refused_votes_ = reply->granted ? 0 : refused_votes_ + 1;
-        if (refused_votes_ % kToldEvery != kFirstTold) continue;
-        log_(fmt::format(
-            "no leader: this server has newer entries than server {}, so it cannot vote for it, "
-            "and "
-            "with priority 0 it never leads. Start another server that has these entries, or set "
-            "`interim_leader: true` in the options of the cluster's file, or its priority to 1, "
-            "and restart it",
-            send.to.value()));
     }
 }
 

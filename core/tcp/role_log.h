@@ -26,7 +26,6 @@ class RoleLog {
  private:
     void tell(const Raft& raft, const Event& event);
     void tell(const Refused& refused);
-    void tell_refused_votes(const Raft& raft, const Output& output);
     void tell_snapshots(const Raft& raft);
     bool tell_snapshot(ServerId to, const SnapshotProgress& now);
 
@@ -36,7 +35,6 @@ class RoleLog {
     std::string members_;   // as last logged
     uint64_t refused_ = 0;  // since the last line
     std::chrono::steady_clock::time_point refused_told_;
-    uint64_t refused_votes_ = 0;  // in a row, without a leader
     struct Told {
         uint32_t attempt = 0;
         std::chrono::steady_clock::time_point at;

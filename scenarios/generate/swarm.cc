@@ -30,9 +30,8 @@ void draw_hold_ups(Draws& draws, Setup* setup) {
 void draw_interim_leader(Draws& draws, Setup* setup) {
     const auto never = std::ranges::find_if(
         setup->priorities, [](const auto& server) { return server.priority == 0; });
-    const bool fits = setup->options.interim_leader && never != setup->priorities.end() &&
-                      setup->nemesis && setup->timeline.empty() &&
-                      setup->options.lease_duration == Duration();
+    const bool fits = never != setup->priorities.end() && setup->nemesis &&
+                      setup->timeline.empty() && setup->options.lease_duration == Duration();
     if (!fits || !draws.happens("interim_leader.first", 60)) return;
     const ChangeClock jump{.target = {TargetKind::Servers, {never->server}},
                            .step = setup->options.election_timeout_max * 5};
@@ -85,7 +84,7 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
     }
     draw_processor(draws, &setup);
     if (target <= SwarmTarget::Library) draw_hold_ups(draws, &setup);
-    draw_interim_leader(draws, &setup);
+    if (target > SwarmTarget::Library) draw_interim_leader(draws, &setup);
     return setup;
 }
 

@@ -54,7 +54,6 @@ void draw_flow(Draws& draws, Setup* setup) {
     options.writes_in_flight_max =
         static_cast<uint32_t>(draws.between("writes_in_flight_max", {1, 4}));
     sometimes("uncommitted_bytes_max", 25, &options.uncommitted_bytes_max, {64, 8192});
-    options.large_bursts = options.uncommitted_bytes_max != Options().uncommitted_bytes_max;
     sometimes("pending_reads_max", 25, &options.pending_reads_max, {1, 4});
     sometimes("open_proposals_max", 25, &options.open_proposals_max, {1, 4});
     options.forward_proposals = draws.happens("forward_proposals", 50);
@@ -128,7 +127,6 @@ void draw_tight_bounds(Draws& draws, Setup* setup) {
     tight("window.messages_max", &options.window_messages_max, 1);
     tight("writes_in_flight_max", &options.writes_in_flight_max, 1);
     tight("uncommitted_bytes_max", &options.uncommitted_bytes_max, 1);
-    options.large_bursts |= options.uncommitted_bytes_max == 1;
     tight("pending_reads_max", &options.pending_reads_max, 1);
     tight("open_proposals_max", &options.open_proposals_max, 1);
     tight("snapshot_transfers_max", &options.snapshot_transfers_max, 1);
@@ -198,21 +196,19 @@ void draw_members(Draws& draws, std::span<const uint32_t> sizes, Setup* setup) {
         .voters = numbered(1, voters), .outgoing = {}, .learners = numbered(voters + 1, begin)};
 }
 
-// Servers that may not lead are always a minority. Otherwise all servers that may lead could lack
-// entries that only the others have, and nobody could win an election. If the members change, every
-// server may lead.
+// Servers with priority 0 are always a minority. Otherwise a majority could have no server that
+// serves clients. If the members change, there are none.
 void draw_priorities(Draws& draws, SwarmTarget target, Setup* setup) {
     if (!draws.happens("priorities", 30)) return;
     const bool members_change = setup->nemesis && setup->nemesis->change_members > 0;
     const std::size_t voters = setup->members ? setup->members->voters.size() : setup->servers;
-    const bool interim = target > SwarmTarget::Library && draws.happens("interim_leader", 55);
-    setup->options.interim_leader = interim;
     std::size_t may_not_lead = 0;
     for (uint32_t server = 1; server <= setup->servers; ++server) {
         auto priority =
             static_cast<uint32_t>(draws.between("priority", {1, Options::kPriorityMax}, server));
         const bool spares = !members_change && may_not_lead < (voters - 1) / 2;
-        if (spares && draws.happens("priority.none", interim ? 50 : 15, server)) {
+        if (spares &&
+            draws.happens("priority.none", target > SwarmTarget::Library ? 35 : 15, server)) {
             priority = 0;
             ++may_not_lead;
         }

@@ -75,8 +75,13 @@ void draw_changes_behind_entries(Draws& draws, Setup* setup);
 void draw_overload(Draws& draws, Setup* setup);
 // One message takes longer than an election timeout.
 void draw_large_messages(Draws& draws, Setup* setup);
-// The links from the leader become so slow that a message takes many election timeouts.
+// The links from or to the leader become so slow that a message takes many election timeouts.
 void draw_trickling_leader(Draws& draws, Setup* setup);
+// All disks become slower than an election timeout. Then the leader fails, and clients must be
+// served again.
+void draw_slow_disks(Draws& draws, Setup* setup);
+// Power cuts in transactions of SQLite that take several writes.
+void draw_large_transactions(Draws& draws, Setup* setup);
 void draw_interrupted_snapshots(Draws& draws, Setup* setup);
 // Disks that are slower than elections.
 void draw_slow_elections(Draws& draws, Setup* setup);

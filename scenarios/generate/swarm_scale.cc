@@ -38,6 +38,7 @@ void draw_overload(Draws& draws, Setup* setup) {
                setup);
     setup->sizes_divided_by = 256;
     setup->options.forward_proposals = draws.happens("overload.forward_proposals", 30);
+    if (draws.happens("overload.high_limit", 50)) setup->options.uncommitted_bytes_max = 1 << 30;
     WorkloadSetup& workload = setup->workload;
     workload.clients = 2;
     workload.lanes = static_cast<uint32_t>(draws.between("overload.lanes", {15, 30}));
@@ -101,11 +102,66 @@ void draw_trickling_leader(Draws& draws, Setup* setup) {
                         .to = {.kind = TargetKind::Followers},
                         .lasts = seconds(4)};
     trickle.quality.bytes_per_second = bytes / draws.between("trickle.seconds", {1, 4});
+    // Each follower needs a client, whose command then blocks its answers to the leader.
+    if (draws.happens("trickle.to_leader", 50)) {
+        std::swap(trickle.from, trickle.to);
+        setup->options.forward_proposals = true;
+        setup->workload.clients = setup->servers * 2;
+    }
     setup->duration = seconds(4);
     setup->timeline = {{.when = Expect{.metric = Metric::OperationsOk, .min = 1},
                         .within = seconds(10),
                         .action = trickle,
                         .label = "step 1"}};
+}
+
+void draw_slow_disks(Draws& draws, Setup* setup) {
+    setup->options = Options();
+    setup->sessions = SessionLimits();
+    setup->workload = WorkloadSetup();
+    setup->initial.clear();
+    draw_short_timeouts(draws, setup);
+    const auto quarters = static_cast<int64_t>(draws.scaled("slow_disks.quarters", {3, 16}));
+    const Duration write = setup->options.election_timeout_max * quarters / 4;
+    setup->workload.request_timeout = write * 4;
+    setup->workload.operation_timeout = write * 16;
+    setup->workload.think = setup->workload.backoff = uniform({}, write);
+    ChangeDisk slow{.change = {.kind = DiskChangeKind::Slow}, .target = {.kind = TargetKind::All}};
+    slow.change.write = uniform(draws.happens("slow_disks.vary", 50) ? write / 2 : write, write);
+    const Crash crash{.target = {.kind = TargetKind::Leader}, .restart_after = write};
+    setup->duration = write;
+    setup->timeline = {
+        {.when = Expect{.metric = Metric::OperationsOk, .min = 1},
+         .within = seconds(10),
+         .action = slow,
+         .label = "step 1"},
+        {.when = Expect{.metric = Metric::Leaders, .min = 1},
+         .within = write * 100,
+         .action = crash,
+         .label = "step 2"},
+        {.after = write, .action = Mark{}, .label = "step 3"},
+        {.when = Expect{.metric = Metric::OperationsOk, .since_mark = true, .min = 5},
+         .within = write * 200,
+         .label = "step 4"}};
+}
+
+void draw_large_transactions(Draws& draws, Setup* setup) {
+    setup->options = Options();
+    setup->sessions = SessionLimits();
+    setup->workload = {
+        .clients = 1, .mix = {.get = 0, .put = 1, .append = 0, .cas = 0, .erase = 0}, .keys = 1};
+    setup->workload.value_bytes =
+        static_cast<uint32_t>(draws.between("large_transactions.bytes", {500'000, 700'000}));
+    draw_short_timeouts(draws, setup);
+    setup->client_network = LinkQuality();
+    setup->disk.on_crash = CrashRule::Torn;
+    setup->workload.think = uniform({}, milliseconds(100));
+    NemesisSetup nemesis;
+    nemesis.crash = nemesis.crash_at_writes = 1;
+    nemesis.interval = uniform(milliseconds(200), milliseconds(400));
+    nemesis.duration = uniform({}, milliseconds(20));
+    setup->nemesis = nemesis;
+    setup->duration = milliseconds(600);
 }
 
 // Partitions and crashes leave groups of every size, also of exactly one half.

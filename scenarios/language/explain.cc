@@ -231,16 +231,6 @@ std::string words_of_cluster(const Setup& setup) {
     return fmt::format("{}; {} can fail without losing the majority.\n", text, (voters - 1) / 2);
 }
 
-std::string words_of_priorities(const Setup& setup) {
-    std::vector<ServerId> never_lead = initial_members(setup).voters();
-    std::erase_if(never_lead, [&](ServerId id) { return !never_leads(setup, id); });
-    if (never_lead.empty()) return "";
-    return fmt::format(
-        "A majority elects no leader while only voters with priority 0 ({}) have its newest "
-        "entries.\n",
-        words_of(never_lead));
-}
-
 // Says whether the clocks keep the error bounds on which leases depend.
 std::string words_of_clocks(const Setup& setup) {
     std::string text;
@@ -303,8 +293,8 @@ std::string explain_action(const Setup& setup, std::size_t number) {
 
 std::string explain(const Setup& setup) {
     std::string text =
-        fmt::format("{}\n{}\n\n{}{}{}{}", setup.name, setup.story, words_of_cluster(setup),
-                    words_of_regions(setup), words_of_priorities(setup), words_of_clocks(setup));
+        fmt::format("{}\n{}\n\n{}{}{}", setup.name, setup.story, words_of_cluster(setup),
+                    words_of_regions(setup), words_of_clocks(setup));
     TimelineText timeline(setup.network);
     for (const Step& step : setup.timeline) timeline.add(step);
     if (!setup.timeline.empty()) text += "\nTimeline\n" + timeline.text();

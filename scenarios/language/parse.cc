@@ -142,11 +142,6 @@ Setup read_setup(const Block& file, std::string_view text, std::string_view file
     if (file.notes().mistakes.empty()) check_clients_of_messages(file, setup);
     if (file.notes().mistakes.empty()) check_sizes(file, setup);
     setup.notices = notices_of(file, file_name);
-    const auto may_lead = [](const OptionsSetup& own) { return own.options.interim_leader; };
-    if (setup.options.interim_leader && std::ranges::all_of(setup.server_options, may_lead)) {
-        std::erase_if(setup.notices,
-                      [](const std::string& line) { return line.ends_with(kWitnessNotice); });
-    }
     return setup;
 }
 

@@ -102,8 +102,7 @@ class StepWalk {
             never(metric, question.min <= setup_.servers, "there are not that many servers");
         if (question.min == question.max && question.min <= setup_.servers && !may_be_asked) {
             const ServerId id(static_cast<uint32_t>(question.min));
-            never(Metric::Leader, !never_leads(setup_, id) && initial_members(setup_).is_voter(id),
-                  "this server may not lead");
+            never(Metric::Leader, initial_members(setup_).is_voter(id), "this server may not lead");
         }
     }
 

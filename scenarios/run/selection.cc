@@ -26,7 +26,7 @@ LimitScope limit_scope_of(const LoadedScenario& file, const Selection& selection
     const MeasureSetup& measure = file.setup.measure;
     return {.of_variants = limits_of_variants(file.setup),
             .given = file.given_limits,
-            .seeds = measure.names_seeds ? measure.seeds : 0,
+            .seeds = measure.has_own_seeds() ? measure.seeds : 0,
             .is_strict = selection.strict_skipped};
 }
 

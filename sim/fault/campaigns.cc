@@ -11,7 +11,6 @@ const char* Campaigns::why_not(uint32_t position) const {
     if (!node.running()) return "it is down";
     if (node.paused()) return "it is paused";
     if (node.facts().leads()) return "it is a leader";
-    if (node.options().never_leads()) return "its priority is 0";
     const bool votes = node.facts().members.is_voter(node.id()) && node.replica().raft().joined();
     return votes ? nullptr : "it has no vote";
 }

@@ -4,8 +4,8 @@
 // disks and be allowed to lead. A server whose disk is damaged, lost or rolled back stays down
 // until the operator has replaced it, so it does not vote. Then every majority that elects a leader
 // has only intact disks. It shares a server with every majority that acknowledged an entry, so no
-// acknowledged entry is lost. Voters with priority 0 do not count, because no leader could be
-// elected if only they had the committed entries.
+// acknowledged entry is lost. Voters with priority 0 do not count, because they serve no
+// client.
 //
 // After a fault that may damage a disk, the disk counts as damaged until its server has started
 // from it, or from an empty one. A start verifies all data on the disk. It cannot notice that the

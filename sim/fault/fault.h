@@ -376,11 +376,10 @@ struct Step {
     std::string label;             // for messages, for example "line 12"
     // The step comes later than `at` and `after` say, by a random time below this.
     Duration jitter = {};
-    // Null if it is not from a file. Without effect on a run, like the next three members.
+    // Null if it is not from a file. Without effect on a run, like the next two members.
     std::shared_ptr<WrittenStep> written = {};
     std::vector<uint32_t> rounds = {};  // of the repeats around it, from 1; the innermost first
     bool may_be_idle = false;           // it gets no note (sim/record/pending_notes.h)
-    bool states_within = false;         // the file has a `within`, perhaps with the default value
     // It happens at `at`, like a random fault. It waits for no other step, and none waits for it.
     bool independent = false;
 };

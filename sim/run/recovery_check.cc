@@ -8,7 +8,6 @@
 
 #include "sim/record/check_reasons.h"
 #include "sim/run/recovery_time.h"
-#include "sim/timeline/timeline_advice.h"
 #include "sim/world/members.h"
 
 namespace wavetank {
@@ -282,7 +281,6 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
                            to_string(owed.caught_up_within), questions_.unrest(),
                            faults_.replacing() ? "; the operator still replaces a server" : "");
     }
-    what += advice_on_no_leader(world_);
     if (phase_ == Phase::Service) what += service_.value().advice();
     return {std::move(what), std::move(subject)};
 }

@@ -17,8 +17,6 @@ uint32_t extra_clients_for(const std::vector<Step>& timeline);
 Cluster cluster_of(const Setup& setup);
 Configuration initial_members(const Setup& setup);
 uint32_t priority_of(const Setup& setup, ServerId server);
-// True if it does not even lead in the interim.
-bool never_leads(const Setup& setup, ServerId server);
 // True if a server is a witness at the start, or may be added as one.
 bool has_witnesses(const Setup& setup);
 // Gives each link the time between the regions of its ends.

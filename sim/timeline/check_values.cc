@@ -52,7 +52,7 @@ CheckTopic topic_of(const Expect& question) {
 }  // namespace
 
 bool is_bounded(const Step& step) {
-    return step.when && (step.states_within || step.within != Step().within);
+    return step.when && step.within != Step().within;
 }
 
 std::string brief_words(const Expect& question) {

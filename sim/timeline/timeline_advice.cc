@@ -89,12 +89,6 @@ bool sends_snapshot(const World& world) {
     });
 }
 
-// Elections compare logs by this (paper 5.4.1).
-std::pair<Term, LogIndex> end_of_log(const Node& node) {
-    const Log& log = node.replica().raft().log();
-    return {log.term_at(log.last_index()), log.last_index()};
-}
-
 }  // namespace
 
 std::string advice_on_witness(const World& world) {
@@ -111,29 +105,9 @@ std::string advice_on_witness(const World& world) {
     return "";
 }
 
-std::string advice_on_no_leader(const World& world) {
-    if (current_leader(world)) return "";
-    std::vector<const Node*> voters = running_servers(world);
-    std::erase_if(voters, [&](const Node* node) {
-        return !present_configuration(world).is_voter(node->id());
-    });
-    const auto newest = std::max_element(voters.begin(), voters.end(), [](auto* a, auto* b) {
-        return std::pair(end_of_log(*a), a->may_lead()) < std::pair(end_of_log(*b), b->may_lead());
-    });
-    if (newest == voters.end() || (*newest)->may_lead()) return "";
-    return fmt::format(
-        "; server {0} has the newest entries, but priority 0{1}, so it neither leads nor votes for "
-        "the others: make it a voter with server_priority {{ server: {0} priority: 1 }}, or let it "
-        "lead briefly with options {{ interim_leader: true }}",
-        (*newest)->id().value(), (*newest)->is_witness() ? " as a witness" : "");
-}
-
 std::string advice_on(const Expect& question, uint64_t value, const World& world) {
     const bool too_high = value > question.max;
     switch (question.metric) {
-        case Metric::Leader:
-        case Metric::Leaders:
-            return advice_on_no_leader(world);
         case Metric::Bytes:
             return too_high ? on_witnesses(world) + on_pieces(world) : "";
         case Metric::SnapshotsInstalled:

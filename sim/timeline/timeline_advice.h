@@ -12,8 +12,6 @@ namespace wavetank {
 
 // Each advice begins with "; ". Empty if there is none. `value`: the answer to the question.
 std::string advice_on(const Expect& question, uint64_t value, const World& world);
-// The same if there is no leader, and a voter with priority 0 is ahead of all that could lead.
-std::string advice_on_no_leader(const World& world);
 // The same if the witness of another Raft has a longer log than a server that could lead.
 std::string advice_on_witness(const World& world);
 

@@ -178,13 +178,9 @@ servers { id: 2 host: "a" port: 2 role: WITNESS }
     EXPECT_EQ(deployment.options_of(ServerId(1)).priority, 0U);
     EXPECT_EQ(deployment.options_of(ServerId(2)).priority, 0U);
     EXPECT_EQ(deployment.options_of(ServerId(3)).priority, Options::kPriorityMax);
-    EXPECT_THAT(deployment.notices,
-                testing::ElementsAre(HasSubstr("f:2:35: notice: a witness is")));
+    EXPECT_THAT(deployment.notices, testing::IsEmpty());
     EXPECT_EQ(good(print_deployment(deployment)).options_of(ServerId(1)).priority, 0U);
     EXPECT_THAT(mistakes(witnesses), HasSubstr("no server may lead"));
-    EXPECT_TRUE(good(kThree).notices.empty());
-    const std::string rest = "servers { id: 3 host: 'a' port: 3 } options { interim_leader: true }";
-    EXPECT_TRUE(good(witnesses + rest).notices.empty());
 }
 
 std::string file_with_host(const std::string& host) {

@@ -10,10 +10,7 @@ namespace {
 
 class BacklogTest : public testing::Test {
  protected:
-    explicit BacklogTest(uint64_t limit = 64 << 20, bool large_bursts = false)
-        : core_({.options = {.uncommitted_bytes_max = limit,
-                             .sizes = {.burst_bytes = 32'000},
-                             .large_bursts = large_bursts}}) {
+    BacklogTest() : core_({.options = {.sizes = {.burst_bytes = 32'000}}}) {
         core_.become_leader();
         core_.acknowledge_all(2);
     }
@@ -44,32 +41,6 @@ TEST_F(BacklogTest, TheLimitGrowsWithWhatIsCommitted) {
     core_.acknowledge_all(2);
     wait(7);
     EXPECT_EQ(fill(), 33) << "what it could do long ago does not count";
-}
-
-TEST(UncommittedLimit, AProgramCanReadItsDefault) {
-    EXPECT_EQ(Options().uncommitted_bytes_max, 64U << 20);
-    EXPECT_FALSE(Options().large_bursts);
-}
-
-class WrittenLimitTest : public BacklogTest {
- protected:
-    WrittenLimitTest() : BacklogTest(300'000, true) {}
-};
-
-TEST_F(WrittenLimitTest, ReplacesTheBurstUnlessABacklogWasOldLately) {
-    for (int round = 0; round < 2; ++round) {
-        EXPECT_EQ(fill(), 300);
-        core_.acknowledge_all(2);
-        wait(7);
-        for (int i = 0; i < 10; ++i) core_.propose({std::string(1000, 'x')});
-        wait(4);
-        EXPECT_EQ(fill(), 0);
-        core_.acknowledge_all(2);
-        wait(60);
-        EXPECT_EQ(fill(), 33);
-        core_.acknowledge_all(2);
-        wait(200);
-    }
 }
 
 TEST_F(BacklogTest, AnOldBacklogGetsOnlyAsMuchAsIsCommitted) {

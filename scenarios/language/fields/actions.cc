@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "core/config/deployment.h"
 #include "core/config/fields.h"
 #include "scenarios/language/fields/measure_fields.h"
 #include "scenarios/language/fields/names.h"
@@ -162,7 +161,6 @@ inline void check_fields(const Block& block, ChangeClock* change) {
 
 inline void check_fields(const Block& block, ChangeMembership* change) {
     read_witnesses(block, "set", &change->witnesses);
-    if (change->as == MemberKind::Witness) block.notice("as", kWitnessNotice);
     const bool changes = block.has("add") || block.has("remove");
     if (!change->set && !changes) {
         block.error("change_members changes nothing; give set, add or remove");

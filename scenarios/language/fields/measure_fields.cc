@@ -105,15 +105,13 @@ void read_measure(const Block& block, Setup* setup) {
     block.read("figure", &measure.figures);
     block.read("limit", &measure.limits);
     block.read("seeds", &measure.seeds);
-    measure.names_seeds = block.has("seeds");
     block.read("warmup", &measure.warmup);
     for (const Block& variant : block.children("variant")) read_variant(variant, &measure.variants);
 }
 
 void print_measure(const MeasureSetup& measure, TextTree* tree) {
     TextTree block;
-    if (measure.names_seeds || measure.seeds != MeasureSetup().seeds)
-        block.add("seeds", measure.seeds);
+    if (measure.has_own_seeds()) block.add("seeds", measure.seeds);
     if (measure.warmup != Duration{}) block.add("warmup", measure.warmup);
     if (!measure.figures.empty()) block.add("figure", measure.figures);
     for (const std::string& limit : measure.limits) block.add("limit", limit);

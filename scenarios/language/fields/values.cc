@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "core/base/letters.h"
-#include "core/config/deployment.h"
 #include "scenarios/language/fields/names.h"
 #include "scenarios/language/fields/server_names.h"
 
@@ -171,8 +170,7 @@ void check_fields(const Block& block, Configuration::Members* members) {
 
 void read_witnesses(const Block& parent, const char* field, std::vector<ServerId>* witnesses) {
     if (!parent.has(field) || !parent.notes().mistakes.empty()) return;
-    const Block block = parent.child(field);
-    if (block.read("witnesses", witnesses)) block.notice("witnesses", kWitnessNotice);
+    parent.child(field).read("witnesses", witnesses);
     std::sort(witnesses->begin(), witnesses->end());
 }
 

@@ -74,29 +74,5 @@ TEST(Advice, AWitnessReceivesPayloads) {
     EXPECT_THAT(outcome_of_text(steps), testing::ContainsRegex("it is [0-9]+$"));
 }
 
-TEST(Advice, AVoterWithPriorityZeroHasTheNewestEntries) {
-    const std::string ahead = R"(servers: 2 initial { server: 1 term: 1 }
-                                 initial { server: 2 log: [1] } clients { count: 0 } )";
-    const std::string waits = R"(step { when { leader_exists: true } within: "5s" })";
-    const std::string witness = "members { voters: 1 witnesses: 2 }";
-    const std::string advice = "server_priority { server: 2 priority: 1 }";
-    const std::string other = "options { interim_leader: true }";
-    EXPECT_THAT(outcome_of_text(ahead + witness + waits),
-                EndsWith(advice + ", or let it lead briefly with " + other));
-    EXPECT_EQ(outcome_of_text(ahead + witness + other + waits), "pass");
-    EXPECT_THAT(outcome_of_text(ahead + witness), HasSubstr(advice)) << "in the recovery";
-    EXPECT_EQ(outcome_of_text(ahead + advice + waits), "pass");
-    EXPECT_THAT(outcome_of_text(witness + "step { expect { leader_exists: true } }"),
-                EndsWith("no server has won an election yet"));
-}
-
-TEST(Advice, TheLastVoterThatMayLeadLeavesDuringTheRecovery) {
-    const std::string outcome = outcome_of_text(R"(
-        servers: 2 server_priority { server: 2 priority: 0 }
-        step { at: "1s" change_members { remove { servers: 1 } } })");
-    EXPECT_THAT(outcome, HasSubstr("answered no client operation"));
-    EXPECT_THAT(outcome, HasSubstr("server_priority { server: 2 priority: 1 }"));
-}
-
 }  // namespace
 }  // namespace wavetank

@@ -1,13 +1,17 @@
-// A field that is omitted means the same as its documented default, unless its comment in the
-// schema says "If omitted". Each field is tried in each kind of place where a known scenario has
-// room for it.
+// Writing a field with its default value changes nothing. The schema gives the default in the
+// comment of the field: a value, or words if no value has the same meaning. A block without either
+// is like an empty one. Each field is tried in each kind of place where a known file has room for
+// it.
 #include <gmock/gmock.h>
 #include <google/protobuf/text_format.h>
 
+#include <functional>
 #include <map>
 #include <regex>
 
 #include "core/base/text.h"
+#include "core/config/deployment.h"
+#include "scenarios/language/explain.h"
 #include "scenarios/language/files.h"
 #include "scenarios/language/parse.h"
 #include "scenarios/language/print.h"
@@ -27,7 +31,7 @@ std::map<std::string, std::string> comments_of_fields() {
     std::map<std::string, std::string> comments;
     for (const char* file : {"scenarios/language/scenario", "scenarios/language/timeline",
                              "scenarios/language/actions", "scenarios/language/cluster",
-                             "core/config/server_options"}) {
+                             "core/config/server_options", "core/config/deployment"}) {
         const std::string text =
             read_file(std::string(WAVETANK_SOURCE_DIR) + "/" + file + ".proto").value();
         std::vector<std::string> blocks;
@@ -50,22 +54,68 @@ std::map<std::string, std::string> comments_of_fields() {
     return comments;
 }
 
+// What a file means; empty if it has a mistake.
+using Meaning = std::function<std::string(const std::string& text)>;
+
+std::string meaning_of_scenario(const std::string& text) {
+    const Result<Setup> setup = parse_scenario(text, "file");
+    if (!setup.ok()) return "";
+    return with_origin(print_scenario(setup.value()), origin_of(text)) + explain(setup.value()) +
+           std::to_string(setup.value().notices.size());
+}
+
+// This also shows what the printer leaves out.
+std::string meaning_with_run(const std::string& text) {
+    const std::string meaning = meaning_of_scenario(text);
+    if (meaning.empty()) return "";
+    Setup setup = parse_scenario(text, "file").value();
+    setup.duration = std::min(setup.duration, milliseconds(400));
+    return meaning + std::to_string(run_simulation(setup, 1).digest);
+}
+
+std::string meaning_of_cluster(const std::string& text) {
+    const Result<Deployment> cluster = parse_deployment(text, "file");
+    if (!cluster.ok()) return "";
+    return print_deployment(cluster.value()) + std::to_string(cluster.value().notices.size());
+}
+
 class Defaults : public testing::Test {
  protected:
-    Defaults() {
-        const std::regex literal(R"(Default: (?:(true|false|\d+|"[^"]*"|[A-Z_]+)|`([^`]*)`)\.)");
-        for (const auto& [name, comment] : comments_) {
-            std::smatch match;
-            if (!std::regex_search(comment, match, literal)) continue;
-            values_[name] = match[1].matched ? match[1].str() : "{ " + match[2].str() + " }";
+    // Finds the defaults of all fields that a file of this type can have.
+    void read_schema(const google::protobuf::Descriptor* type) {
+        if (!types_.insert(type).second) return;
+        static const std::regex literal(
+            R"(Default: (?:(true|false|\d+|"[^"]*"|[A-Z_]+)|`([^`]*)`)\.)");
+        for (int i = 0; i < type->field_count(); ++i) {
+            const FieldDescriptor* field = type->field(i);
+            const std::string name = name_of(field);
+            const std::string& comment = comments_.at(name);
+            const auto says = [&](const char* words) {
+                return comment.find(words) != comment.npos;
+            };
+            const bool is_block = field->message_type() != nullptr;
+            if (is_block) read_schema(field->message_type());
+            if (std::smatch match; std::regex_search(comment, match, literal)) {
+                values_[name] = match[1].matched ? match[1].str() : "{ " + match[2].str() + " }";
+            } else if (says("Default: ") || says("Required.") || is_required(*field) ||
+                       field->is_repeated() || field->containing_oneof() != nullptr) {
+                continue;
+            } else {
+                EXPECT_TRUE(is_block) << "the comment of " << name << " must give its default";
+                values_[name] = "{}";
+            }
             untried_.insert(name);
         }
     }
 
-    void try_scenario(const std::string& text) {
-        ASSERT_TRUE(parse_scenario(text, "file").ok()) << text;
-        file_ = message_of(text);
+    void try_file(std::unique_ptr<Message> file, Meaning meaning) {
+        file_ = std::move(file);
+        meaning_ = std::move(meaning);
+        ASSERT_NE(present_meaning(), "") << file_->DebugString();
         walk(file_.get(), "");
+    }
+    void try_scenario(const std::string& text, Meaning meaning = meaning_of_scenario) {
+        try_file(message_of(text), std::move(meaning));
     }
 
     const std::map<std::string, std::string> comments_ = comments_of_fields();
@@ -73,41 +123,41 @@ class Defaults : public testing::Test {
     std::set<std::string> untried_;
 
  private:
-    // Empty if the file has a mistake.
-    std::string meaning() const {
-        std::string text;
-        TextFormat::PrintToString(*file_, &text);
-        const Result<wavetank::Setup> setup = parse_scenario(text, "file");
-        return setup.ok() ? with_origin(print_scenario(setup.value()), origin_of(text)) : "";
+    static std::string name_of(const FieldDescriptor* field) {
+        return std::string(field->containing_type()->name()) + "." + std::string(field->name());
     }
 
-    void try_field(Message* block, const FieldDescriptor* field, const std::string& name,
-                   const std::string& path) {
+    std::string present_meaning() const {
+        std::string text;
+        TextFormat::PrintToString(*file_, &text);
+        return meaning_(text);
+    }
+
+    void try_field(Message* block, const FieldDescriptor* field, const std::string& path) {
+        const std::string name = name_of(field);
         const std::unique_ptr<Message> before(block->New());
         before->CopyFrom(*block);
         block->GetReflection()->ClearField(block, field);
-        const std::string omitted = meaning();
+        const std::string omitted = present_meaning();
         EXPECT_TRUE(TextFormat::MergeFromString(
             std::string(field->name()) + ": " + values_.at(name), block))
             << name;
-        const std::string written = meaning();
+        const std::string written = present_meaning();
         block->CopyFrom(*before);
+        // The field has no room here. It stays in `untried_` until it has some elsewhere.
         if (omitted.empty() || written.empty()) return;
         tried_.insert(path);
         untried_.erase(name);
-        const bool is_exception = comments_.at(name).find("If omitted") != std::string::npos;
-        EXPECT_EQ(omitted != written, is_exception) << path << "\n" << omitted << written;
+        EXPECT_EQ(omitted, written) << path;
     }
 
     void walk(Message* block, const std::string& above) {
         const auto* fields = block->GetReflection();
         for (int i = 0; i < block->GetDescriptor()->field_count(); ++i) {
             const FieldDescriptor* field = block->GetDescriptor()->field(i);
-            const std::string name =
-                std::string(block->GetDescriptor()->name()) + "." + std::string(field->name());
+            const std::string name = name_of(field);
             const std::string path = std::string(above).append(" ").append(name);
-            if (values_.contains(name) && !tried_.contains(path))
-                try_field(block, field, name, path);
+            if (values_.contains(name) && !tried_.contains(path)) try_field(block, field, path);
             // In an override, omitted fields are those of the block that it overrides.
             const std::string& comment = comments_.at(name);
             if (field->message_type() == nullptr || comment.find("inherit") != std::string::npos)
@@ -122,14 +172,37 @@ class Defaults : public testing::Test {
     }
 
     std::unique_ptr<Message> file_;
+    Meaning meaning_;
+    std::set<const google::protobuf::Descriptor*> types_;
     std::set<std::string> tried_;  // fields, each after the field of its block
 };
 
-TEST_F(Defaults, AnOmittedFieldMeansItsDefault) {
+TEST_F(Defaults, OfAClusterFileChangeNothing) {
+    const auto* type = schema_pool().FindMessageTypeByName("wavetank.config.Deployment");
+    read_schema(type);
+    const std::string& comment = comments_.at("Deployment.options");
+    const std::regex own_default(R"((\w+_\w+) ("[^"]*"|\d+))");
+    for (std::sregex_iterator each(comment.begin(), comment.end(), own_default), end; each != end;
+         ++each) {
+        values_.at("Options." + each->str(1)) = each->str(2);
+    }
+    std::unique_ptr<Message> file(
+        google::protobuf::MessageFactory::generated_factory()->GetPrototype(type)->New());
+    ASSERT_TRUE(TextFormat::ParseFromString(
+        "cluster: 1 servers { id: 1 host: 'a' port: 1 } options {} sessions {} http {}",
+        file.get()));
+    try_file(std::move(file), meaning_of_cluster);
+    EXPECT_GT(values_.size(), 30U);
+    EXPECT_THAT(untried_, testing::IsEmpty()) << "give the file above room for these";
+}
+
+TEST_F(Defaults, OfAScenarioChangeNothing) {
+    read_schema(message_of("")->GetDescriptor());
     try_scenario(
-        "story: 's' options {} sessions {} network {} disk {} processor {} clients { mix { put: 1 "
-        "} } "
-        "liveness {} linearizability {} measure {} nemesis { crash: 1 pause: 1 }");
+        "story: 's' options {} sessions {} network {} disk {} processor {} "
+        "clients { mix { put: 1 } } liveness {} linearizability {} measure {} "
+        "nemesis { crash: 1 pause: 1 }",
+        meaning_with_run);
     try_scenario("story: 's' origin {} hold_ups {} known_failure { rule: 'commit rule' }");
     const std::regex example(R"(Example: (.*))");
     for (const auto& [name, comment] : comments_) {

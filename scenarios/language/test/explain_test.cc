@@ -41,13 +41,6 @@ TEST(Explain, AWholeScenario) {
         "  nemesis { pause: 2 }\n");
 }
 
-TEST(Explain, WarnsOfVotersThatNeverLead) {
-    EXPECT_THAT(explanation_of("server_priority { server: 2 priority: 0 }"),
-                HasSubstr("priority 0 (server 2)"));
-    EXPECT_THAT(explanation_of("server_priority { server: 2 priority: 1 }"),
-                Not(HasSubstr("priority 0")));
-}
-
 TEST(Explain, Steps) {
     const struct {
         const char* step;

@@ -455,11 +455,11 @@ TEST(Mistakes, Members) {
         {"server_priority { server: 1 priority: 1 }\nserver_priority { server: 1 priority: 2 }",
          "f:3:19: error: server 1 has two server_priority blocks; put both into one"},
         {"options { priority: 0 }",
-         "f:2:11: error: no voter may ever campaign, so there is never a leader; give one a "
+         "f:2:11: error: all voters have priority 0, so none serves clients; give one a "
          "priority above 0"},
         {"members { voters: [1, 2] learners: [3] }\n"
          "server_priority { server: 1 priority: 0 } server_priority { server: 2 priority: 0 }",
-         "f:3:71: error: no voter may ever campaign, so there is never a leader; give one a "
+         "f:3:71: error: all voters have priority 0, so none serves clients; give one a "
          "priority above 0"},
         {"step { change_members {} }",
          "f:2:8: error: change_members changes nothing; give set, add or remove"},

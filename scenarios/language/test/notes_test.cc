@@ -91,7 +91,7 @@ TEST(Notes, NameWhatNoSeedHasTested) {
 
 TEST(Notes, ApplyToEachRoundAndKindOfCheck) {
     const std::pair<std::string, const char*> cases[] = {
-        {kCut + "when { leader_exists: true } within: '60s'; after: '1s' heal_network {}",
+        {kCut + "when { leader_exists: true } within: '50s'; after: '1s' heal_network {}",
          "at once"},
         {kCut + "repeat { times: 40 step { wait {} } }; when { leader_exists: true }", "at once"},
         {kCut + "when { leader_exists: true } measure { name: 'failover' }", "measured 0 ms"},
@@ -173,11 +173,6 @@ TEST(Notes, SpareWhatCanFail) {
             "always { holds { all_of [{ leader_is: 1 }, { outage_max: '1s' }] } }; crash { @3 }",
     };
     for (const std::string& text : cases) EXPECT_EQ(result_of(text), "pass") << text;
-}
-
-TEST(Notes, KeepAWithinThatHasTheDefaultValue) {
-    const auto setup = setup_of_text("step { when { leader_exists: true } within: '1m' }");
-    EXPECT_THAT(print_scenario(setup), HasSubstr("within"));
 }
 
 TEST(Notes, DoNotChangeARun) {

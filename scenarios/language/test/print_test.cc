@@ -27,17 +27,6 @@ void expect_round_trip(const Setup& setup) {
     EXPECT_EQ(print_scenario(again.value()), text);
 }
 
-TEST(Print, AWrittenLimitAllowsLargeBurstsEvenWithItsUsualValue) {
-    const auto allows = [](const std::string& text) {
-        const std::string printed =
-            print_scenario(parse_scenario("story: 'x' " + text, "written").value());
-        return parse_scenario(printed, "printed").value().options.large_bursts;
-    };
-    EXPECT_TRUE(allows("options { uncommitted_bytes_max: 64 MiB }"));
-    EXPECT_TRUE(allows("options { uncommitted_bytes_max: 100 }"));
-    EXPECT_FALSE(allows("options { pending_reads_max: 100 }"));
-}
-
 TEST(Print, EveryFileOfTheLibraryComesBack) {
     const auto files = find_scenarios({WAVETANK_SOURCE_DIR "/scenarios/library"});
     ASSERT_TRUE(files.ok());
@@ -104,7 +93,6 @@ options {
     catch_up_rounds_max: 17
     snapshot_trailing_bytes: 18
     log_memory_bytes: 19
-    interim_leader: true
 }
 server_options {
     server: 4

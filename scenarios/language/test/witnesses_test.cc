@@ -1,4 +1,4 @@
-// A witness in a scenario is a voter that keeps all data and never leads.
+// A witness in a scenario is a voter that keeps all data and serves no client.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "scenarios/language/explain.h"
 #include "scenarios/language/print.h"
 #include "scenarios/language/test/run_text.h"
 #include "sim/setup/needs.h"
@@ -29,23 +28,28 @@ std::string with_members(const std::string& members) {
     return "members { " + members + " }" + kFirstServerLeads;
 }
 
-TEST(Witnesses, AreVotersWithPriorityZeroAndOneNotice) {
+TEST(Witnesses, AreVotersWithPriorityZero) {
     const auto setup = setup_of_text(R"(servers: 4
 members { voters: [1, 3] witnesses: 2 }
 server_priority { server: 2 priority: 3 }
 step { change_members { add { servers: 4 } as: WITNESS } }
 nemesis { change_members: 1 witnesses_max: 1 })");
     EXPECT_EQ(Configuration(setup.members.value()).to_string(), "{1,2,3}");
-    EXPECT_THAT(explain(setup), HasSubstr("only voters with priority 0 (server 2)"));
-    EXPECT_THAT(setup.notices, ElementsAre(HasSubstr("f:2:26: notice: a witness is a voter")));
+    EXPECT_THAT(setup.notices, testing::IsEmpty());
     EXPECT_THAT(print_scenario(setup), HasSubstr("members { voters: [1, 3] witnesses: [2] }"));
     wavetank::Setup of_library = setup;
     of_library.system.library = "other.so";
     EXPECT_EQ(unmet_need(of_library), "witnesses");
-    EXPECT_TRUE(setup_of_text("nemesis { crash: 1 witnesses_max: 0 }").notices.empty());
-    EXPECT_TRUE(
-        setup_of_text("members { voters: [1, 3] witnesses: 2 } options { interim_leader: true }")
-            .notices.empty());
+}
+
+TEST(Witnesses, OneWithTheNewestEntriesBlocksNoElectionWhateverTheFileSays) {
+    const std::string ahead = R"(servers: 2 members { voters: 1 witnesses: 2 }
+        initial { server: 1 term: 1 } initial { server: 2 log: [1] }
+        step { when { leader_is: 1 } within: "5s" } )";
+    const std::string off = "options { interim_leader: false }";
+    EXPECT_EQ(outcome_of_text(ahead), "pass");
+    EXPECT_EQ(outcome_of_text(ahead + off), "pass");
+    EXPECT_THAT(setup_of_text(off).notices, ElementsAre(HasSubstr("has no effect")));
 }
 
 TEST(Witnesses, SomeOtherVoterMustLead) {
@@ -53,10 +57,10 @@ TEST(Witnesses, SomeOtherVoterMustLead) {
                                          server_priority { server: 1 priority: 0 })",
                                       "f");
     ASSERT_FALSE(setup.ok());
-    EXPECT_THAT(setup.error().message, HasSubstr("no voter may ever campaign"));
+    EXPECT_THAT(setup.error().message, HasSubstr("all voters have priority 0"));
 }
 
-TEST(Witnesses, MakeAMajorityButNeverLead) {
+TEST(Witnesses, MakeAMajorityButAreNoTransferTarget) {
     const std::string start = with_members("voters: [1, 2] witnesses: 3");
     EXPECT_EQ(outcome_of_text(start + R"(step { crash { target { servers: 2 } } } step { mark {} }
                   step { when { operations_ok: 20 since_mark: true } within: "5s" })"),
@@ -64,7 +68,7 @@ TEST(Witnesses, MakeAMajorityButNeverLead) {
     EXPECT_THAT(outcome_of_text(start + kThirdServerLeads), HasSubstr(kMayNotLead));
 }
 
-TEST(Witnesses, ThoseThatAreAddedNeverLead) {
+TEST(Witnesses, ThoseThatAreAddedAreNoTransferTarget) {
     for (const char* change :
          {"add { servers: 3 } as: WITNESS", "set { voters: [1, 2] witnesses: 3 }"}) {
         EXPECT_THAT(

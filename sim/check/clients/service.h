@@ -4,10 +4,10 @@
 // conditions or of a clock can cause an election, so the time starts again. If a clock runs at half
 // the speed, clients may wait twice as long.
 //
-// Raft does not promise this if an answer can take longer than an election timeout, if a server
-// that never leads may have the longest log, or if a server may lose its vote with its disk. Then
-// nothing is checked, and neither for a library that does not promise it. If limits are so small
-// that clients displace each other, it is enough that some client is served.
+// Raft does not promise this if an answer can take longer than an election timeout, if a majority
+// may have only witnesses, or if a server may lose its vote with its disk. Then nothing is checked,
+// and neither for a library that does not promise it. If limits are so small that clients displace
+// each other, it is enough that some client is served.
 //
 // If messages are lost by chance, a wait beyond the limit proves nothing at first. It is only
 // reported when it is too long for bad luck, too.

@@ -71,6 +71,10 @@ void AdmissionOracle::judge_end(const ServerStep& step, const PassedOn& question
     const bool answered = (proposal != nullptr && proposal->context == question.context) ||
                           (read != nullptr && read->context == question.context && !read->ok);
     const Instant now = step.server.memory.local_time;
+    if (now >= question.give_up && !question.last) {
+        servers_[step.server].may_refuse_until =
+            now + step.server.options.election_timeout_max * kTimeoutsWithFewForwards;
+    }
     if (answered || question.last || now >= question.give_up || !step.only_commit_events) return;
     findings_.report(
         kRefusals, "server {} (term {}) gives up {} {} {} too early; its leader has not refused it",
@@ -207,6 +211,7 @@ void AdmissionOracle::judge_proposal(const ServerStep& step, const ProposeDone& 
             return question.commands > 0 && !question.last;
         };
         if (std::ranges::count_if(servers_[server].passed_on, is_unanswered) >= 4) return;
+        if (server.memory.local_time < servers_[server].may_refuse_until) return;
         facts = "it hears a leader, and must forward proposals";
     } else {
         return;
@@ -227,6 +232,7 @@ void AdmissionOracle::judge_read(const ServerStep& step, const ReadDone& done,
         const auto reads = std::count_if(open.begin(), open.end(),
                                          [](const PassedOn& p) { return p.commands == 0; });
         if (reads >= int64_t{server.options.pending_reads_max}) return;
+        if (server.memory.local_time < servers_[server].may_refuse_until) return;
         findings_.report(kRefusals,
                          "server {} (term {}) refuses read {} instead of asking its leader",
                          server.id, step.now.current_term, done.ticket);

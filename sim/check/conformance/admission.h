@@ -4,7 +4,8 @@
 //   - A leader accepts commands unless too much is uncommitted, too many proposals are open, or a
 //     leadership transfer is under way. An interim leader accepts no command and no read.
 //   - Another server forwards commands, if its options allow it and it hears from a leader, unless
-//     four of them are unanswered.
+//     four of them are unanswered. It may forward no command and no read for some election
+//     timeouts after one has timed out.
 //   - A server refuses a read only if it does not lead, or if too many reads are waiting.
 //   - A read ends when its ReadIndex round is confirmed, or when the leadership ends.
 //   - The outcome of a proposal is reported in the step in which all of its entries are committed.
@@ -78,7 +79,8 @@ class AdmissionOracle {
     void judge_read(const ServerStep& step, const ReadDone& done, std::size_t waiting);
     struct Server {
         std::vector<PassedOn> passed_on;
-        Instant led_at;  // by its own clock
+        Instant led_at;                          // by its own clock
+        Instant may_refuse_until = {INT64_MIN};  // instead of forwarding
     };
     static void note_passed_on(const ServerStep& step, std::vector<PassedOn>& passed_on);
     void judge_passed_on(const ServerStep& step, std::vector<PassedOn>& passed_on);

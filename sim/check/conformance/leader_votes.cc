@@ -24,6 +24,7 @@ bool LeaderOracle::take_vote(const ServerStep& step, Leader& leader,
     peer.votes = reply.no_vote == 0;
     if (peer.votes) return false;
     leader.lacks_votes = leader.hears_of_loss = true;
+    peer.kept_up = peer.heard;
     peer.no_vote = reply.no_vote;
     peer.after_loss = leader.last.next();
     peer.goes_back = false;

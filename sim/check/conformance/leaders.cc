@@ -145,7 +145,7 @@ void LeaderOracle::begin_term(const ServerStep& step, Leader& leader) {
     leader.leases_end = end_of_leases(step);
     leader.configuration = shadow_.tree[step.server.memory.log.last()].configuration;
     leader.peers.assign(shadow_.servers().size(), Peer());
-    for (Peer& peer : leader.peers) peer.heard = now;
+    for (Peer& peer : leader.peers) peer.heard = peer.kept_up = now;
 }
 
 // The leader knows nothing of a server that joins, or joins again.
@@ -165,7 +165,7 @@ void LeaderOracle::take_configuration(const ServerStep& step, Leader& leader,
         if (known == nullptr || contains(before.all(), id)) continue;
         Peer& peer = leader.peers[known->position];
         peer = Peer();
-        peer.heard = step.server.memory.local_time;
+        peer.heard = peer.kept_up = step.server.memory.local_time;
     }
     leader.configuration = in_force;
     leader.configured = step.server.memory.local_time;
@@ -200,6 +200,10 @@ inline void LeaderOracle::take_answer(const ServerStep& step, Leader& leader,
     Peer& peer = leader.peers[from->position];
     if (!answer.only_term && answer.epoch != peer.epoch) return;
     peer.heard = step.server.memory.local_time;
+    if (answer.only_term || answer.match == leader.last ||
+        step.received<InstallSnapshotReply>() != nullptr) {
+        peer.kept_up = peer.heard;
+    }
     if (answer.only_term) return;
     if (peer.votes) peer.round = std::max(peer.round, answer.round);
     if (answer.match > peer.match && step.leads_on) {
@@ -289,7 +293,6 @@ void LeaderOracle::judge_backlog(const ServerStep& step, const Leader& leader) {
     const Duration age =
         saturated_difference(saturated(step.now.clock.local, step.now.log_clock_ahead),
                              step.now.log->entry_at(step.now.commit_index.next()).time);
-    if (age <= period && options.large_bursts) return;
     uint64_t recent = 0;
     for (const Commits& commits : leader.commits) {
         const Duration since = step.server.memory.local_time - commits.last;
@@ -460,6 +463,13 @@ void LeaderOracle::take_rejection(const ServerStep& step, Leader& leader,
     if (reply.rejected_index == peer.prev && !forward) peer.goes_back = true;
 }
 
+void LeaderOracle::take_part(const ServerStep& step, Leader& leader) {
+    Peer& peer = leader.peers[shadow_.server(step.part_from()).position];
+    const Instant now = step.server.memory.local_time;
+    if (now - peer.kept_up < step.server.options.election_timeout_max * kTimeoutsPerMessage)
+        peer.heard = now;
+}
+
 inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
     leader.news = step.handled && std::holds_alternative<Written>(*step.now.input) &&
                   durable_end(step.server) > step.before.commit;
@@ -475,6 +485,7 @@ inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
         }
         if (match->index > peer.match) {
             leader.news = match->index > step.before.commit;
+            peer.kept_up = step.server.memory.local_time;
             peer.answers = 0;
             peer.goes_back = false;
         }

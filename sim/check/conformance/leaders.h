@@ -23,9 +23,10 @@
 // --- Quorum check (thesis 6.2, 4.2.2) ---
 //
 // A leader steps down if no majority has answered it for an election timeout. It gives this reason
-// in no other case. A leader without a vote in the committed configuration steps down, and asks a
-// voter to campaign. It changes the voters only if a majority of the new ones answers and has a
-// vote, and only if those that had none have caught up.
+// in no other case. A part of a message counts as an answer only for some election timeouts after
+// its sender has last kept up. A leader without a vote in the committed configuration steps down,
+// and asks a voter to campaign. It changes the voters only if a majority of the new ones answers
+// and has a vote, and only if those that had none have caught up.
 //
 // Evidence: the answers that the leader has received, the entries in its messages, and the shadow
 // of its disk.
@@ -50,8 +51,7 @@ class LeaderOracle {
     void on_step(const ServerStep& step) {
         Leader& leader = leaders_[step.server];
         if (!leader.term && step.now.role != Role::Leader) return;
-        if (const ServerId from = step.part_from(); from && leader.term)
-            leader.peers[shadow_.server(from).position].heard = step.server.memory.local_time;
+        if (step.part_from() && leader.term) take_part(step, leader);
         follow(step, leader);
         if (step.server.options.priority == 0) judge_interim(step, leader);
     }
@@ -91,6 +91,7 @@ class LeaderOracle {
         LogIndex agrees_to;
         uint64_t round = 0;    // the newest ReadIndex round that it has confirmed
         Instant heard;         // by the leader's clock
+        Instant kept_up;       // the same, of an answer that was not behind or had news
         uint64_t no_vote = 0;  // the number with which it last said that it has no vote
         bool votes = true;     // otherwise it counts in no majority
         LogIndex after_loss;   // the first entry since it said that it has no vote
@@ -190,6 +191,7 @@ class LeaderOracle {
     bool take_vote(const ServerStep& step, Leader& leader, const AppendEntriesReply& reply);
     WAVETANK_RARE void judge_returned_vote(const ServerShadow& server, const Leader& leader,
                                            const ServerShadow& to);
+    WAVETANK_RARE void take_part(const ServerStep& step, Leader& leader);
     void take_answers(const ServerStep& step, Leader& leader);
     WAVETANK_RARE void take_rejection(const ServerStep& step, Leader& leader,
                                       const AppendEntriesReply& reply);

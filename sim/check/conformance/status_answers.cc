@@ -54,8 +54,6 @@ void StatusOracle::judge_numbers(const ServerShadow& server, const ServerStatus&
     compare("term", said.term.value(), memory.term.value());
     compare("leader", said.leader.value(), leader_known_to(server, said.leader).value(), kStatus);
     compare("log's beginning", said.base.value(), memory.base.value());
-    compare("flag never_leads", said.never_leads, said.joined && server.options.never_leads(),
-            kStatus);
     compare("last index", said.last.value(), memory.log.last_index().value());
     compare("commit index", said.commit.value(), memory.commit.value());
     compare("applied index", said.applied.value(), memory.applied.value());

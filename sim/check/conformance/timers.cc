@@ -29,7 +29,7 @@ WAVETANK_RARE std::string timer_of(const ServerStep& step) {
 }  // namespace
 
 bool TimerOracle::must_campaign(const ServerShadow& server) const {
-    return !server.options.never_leads() && may_vote(server) && shadow_.may_win(server);
+    return may_vote(server) && shadow_.may_win(server);
 }
 
 void TimerOracle::begin_timeout(const ServerStep& step, Timers& timers, const char* with) {
@@ -40,6 +40,7 @@ void TimerOracle::begin_timeout(const ServerStep& step, Timers& timers, const ch
     const Duration handicap{(options.election_timeout_min * levels).nanos >>
                             std::min(timers.fruitless, 62U)};
     timers.began_with = with;
+    timers.waits_for_disk = false;
     timers.since = step.server.memory.local_time;
     timers.least = options.election_timeout_min + handicap;
     timers.most = options.election_timeout_max + handicap;
@@ -55,13 +56,14 @@ inline bool TimerOracle::restarts_timeout(const ServerStep& step) const {
         return asked->term == step.now.current_term && step.now.voted_for == step.recv->from &&
                oracles::is_up_to_date(shadow_, server, campaign);
     }
-    // The timeout of a candidate begins when it sends RequestVote, that is, when its own vote is
-    // durable.
-    const auto& sends = step.now.output->sends;
-    return step.now.role == Role::Candidate &&
-           std::any_of(sends.begin(), sends.end(), [](const Send& send) {
-               return std::holds_alternative<RequestVote>(send.message);
-           });
+    // The timeouts of a candidate and of a voter begin again when the vote is durable, and they
+    // send their message.
+    return std::ranges::any_of(step.now.output->sends, [&](const Send& send) {
+        const auto* vote = std::get_if<RequestVoteReply>(&send.message);
+        return vote != nullptr ? vote->granted
+                               : step.now.role == Role::Candidate &&
+                                     std::holds_alternative<RequestVote>(send.message);
+    });
 }
 
 void TimerOracle::follow_events(const ServerStep& step, Timers& timers) {
@@ -84,9 +86,12 @@ void TimerOracle::follow_events(const ServerStep& step, Timers& timers) {
                     rounded(server.memory.local_time - timers.disk_moved));
             }
             ++timers.fruitless;
-            timers.votes.clear();
+            timers.pre_votes.clear();
             begin_timeout(step, timers, "asked for pre-votes");
-        } else if (std::holds_alternative<BecameCandidate>(event)) {
+        } else if (std::holds_alternative<BecameFollower>(event)) {
+            timers.campaign = Term();
+        } else if (const auto* began = std::get_if<BecameCandidate>(&event)) {
+            timers.campaign = began->term;
             timers.votes.clear();
             begin_timeout(step, timers, "become a candidate");
         } else if (std::holds_alternative<BecameLeader>(event)) {
@@ -105,20 +110,21 @@ void TimerOracle::count_votes(const ServerStep& step, Timers& timers) {
     if (vote == nullptr && pre_vote == nullptr) return;
     const Campaign* campaign = step.server.campaigns.find(step.before.term);
     const bool counts =
-        (vote != nullptr && step.before.role == Role::Candidate && vote->term == step.before.term &&
+        (vote != nullptr && timers.campaign == step.before.term && vote->term == step.before.term &&
          (!vote->granted || (campaign != nullptr && campaign->start == vote->start))) ||
         (pre_vote != nullptr && step.before.role == Role::PreCandidate &&
          pre_vote->term <= step.before.term && pre_vote->campaign_term == step.before.term.next());
     if (!counts) return;
     // Only the newest answer of a voter counts.
     const ServerId from = step.recv->from;
-    std::erase(timers.votes, from);
+    std::vector<ServerId>& voters = vote != nullptr ? timers.votes : timers.pre_votes;
+    std::erase(voters, from);
     const bool granted = vote != nullptr ? vote->granted : pre_vote->granted;
-    if (granted) timers.votes.push_back(from);
+    if (granted) voters.push_back(from);
     if (!granted || step.now.role != step.before.role) return;
     if (pre_vote != nullptr && step.server.disk.hard_state.unproven) return;  // it waits for all
     const auto votes = [&](const ServerShadow& voter) {
-        return voter.id == step.server.id || contains(timers.votes, voter.id);
+        return voter.id == step.server.id || contains(voters, voter.id);
     };
     const Configuration& members = shadow_.configuration_of(step.server);
     if (!shadow_.majority(members, votes)) return;
@@ -179,7 +185,7 @@ inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, 
     if (timers.leader_is_silent) judge_without_leader(step);
     if (hears || restarts_timeout(step)) {
         const bool later = timers.since < server.memory.local_time;
-        const bool votes = step.received<RequestVote>() != nullptr;
+        const bool votes = step.now.role != Role::Candidate;
         begin_timeout(step, timers,
                       hears   ? "heard its leader"
                       : votes ? "granted its vote"
@@ -201,7 +207,8 @@ inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, 
         timers.leader_is_silent = true;
         return;
     }
-    if (timers.disk_stalls(server)) {
+    timers.waits_for_disk |= step.woken() && !knows_durable(server, LogIndex());
+    if (timers.waits_for_disk || timers.disk_stalls(server)) {
         timers.leader_is_silent |= step.woken();
         return;
     }
@@ -241,11 +248,13 @@ inline void TimerOracle::judge_leader(const ServerStep& step, Timers& timers) {
 
 void TimerOracle::judge_disk(const ServerStep& step, const Timers& timers) {
     const ServerShadow& server = step.server;
-    const Duration limit = server.options.election_timeout_max;
+    const Duration usual = server.options.election_timeout_max;
+    const Duration limit = timers.last_write >= usual ? usual * 2 : usual;
+    const Duration latest = timers.slowest_write >= usual ? timers.slowest_write * 2 : usual;
     const Duration still = server.memory.local_time - timers.disk_moved;
     const bool writes = step.now.output->write.id != WriteId();
     const bool busy = server.disk.unsynced_count > (writes ? 1U : 0U);
-    if (step.leads_on && step.woken() && busy && still >= limit) {
+    if (step.leads_on && step.woken() && busy && still >= latest) {
         findings_.report(
             kQuorumCheck,
             "server {} continues to lead term {}, although its disk has finished no write for {}",
@@ -271,8 +280,10 @@ void TimerOracle::on_step(const ServerStep& step, bool forwards) {
     }
     const Instant now = step.server.memory.local_time;
     if (const auto* done = step.handled ? std::get_if<Written>(step.now.input) : nullptr) {
-        if (timers.disk_stalls(step.server))
+        if (std::exchange(timers.waits_for_disk, false) || timers.disk_stalls(step.server))
             timers.most = std::max(timers.most, now - timers.since);
+        if (done->upto > timers.written) timers.last_write = now - timers.disk_moved;
+        timers.slowest_write = std::max(timers.slowest_write, timers.last_write);
         timers.written = std::max(timers.written, done->upto);
         timers.disk_moved = now;
     }

@@ -2,13 +2,13 @@
 //
 // --- Election timeouts (paper 5.2, 9.3; Options::priority) ---
 //
-// The timeout begins when the server last got data from its leader, voted, or campaigned. It is a
-// random time between the minimum and the maximum, plus an extra time for a low priority. The
-// server does not campaign earlier, and a voter that may lead does not wait longer. The times must
+// The timeout begins when the server last got data from its leader, voted, sent its vote, or
+// campaigned. It is a random time between the minimum and the maximum, plus an extra time for a low
+// priority. The server does not campaign earlier, and a voter does not wait longer. The times must
 // be random over their whole range: servers with equal timeouts would split the votes again and
-// again. A candidate becomes leader in the step in which it gets the votes of a majority. A
-// pre-candidate campaigns in the step in which it gets the pre-votes of a majority. A server that
-// may not campaign stops asking its leader after the timeout.
+// again. A candidate becomes leader in the step in which it gets the votes of a majority, also
+// after its timeout. A pre-candidate campaigns in the step in which it gets the pre-votes of a
+// majority. A server that may not campaign stops asking its leader after the timeout.
 //
 // --- Heartbeats (paper 5.2) ---
 //
@@ -17,8 +17,12 @@
 // --- Stalled disk ---
 //
 // A leader steps down if its disk finishes nothing for the maximum election timeout. It gives this
-// reason in no other case. No server asks for pre-votes while its disk has finished nothing for the
-// minimum election timeout. A campaign that is due then begins with the next finished write.
+// reason in no other case. Directly after a write that took so long, it waits twice that time at
+// least. It never waits for more than twice its slowest write.
+//
+// No server asks for pre-votes while its disk has finished nothing for the minimum election
+// timeout, and none must while its term or vote is not durable. A campaign that is due then begins
+// with the next finished write.
 //
 // All of these actions need a wake-up. So the oracle also checks the deadline that the server asks
 // for: a server that is never woken would do nothing more, and so nothing wrong. All times are by
@@ -57,7 +61,12 @@ class TimerOracle {
         Duration drawn;                 // the random part of the last timeout
         uint32_t drawn_again = 0;       // how often in a row it was the same
         uint32_t draws = 0;
-        std::vector<ServerId> votes;  // votes or pre-votes of the present candidacy
+        std::vector<ServerId> pre_votes;  // of the present round
+        std::vector<ServerId> votes;      // of its last campaign
+        Term campaign;  // its term; zero if there was none, or if it has been a follower since
+        bool waits_for_disk = false;  // its campaign does
+        Duration last_write;          // the time until the disk last moved
+        Duration slowest_write;       // the longest of these times
         Instant heartbeat;            // the leader's last heartbeat to all members
         bool heartbeat_due = false;   // at the next drain
         Instant disk_moved;           // a write was done, or the first one was issued
@@ -81,7 +90,7 @@ class TimerOracle {
     void judge_leader(const ServerStep& step, Timers& timers);
     WAVETANK_OUTLINE void judge_heartbeat(const ServerStep& step);
     WAVETANK_OUTLINE void judge_disk(const ServerStep& step, const Timers& timers);
-    // True for a voter that may lead.
+    // True for a voter that can win.
     WAVETANK_RARE bool must_campaign(const ServerShadow& server) const;
 
     Shadow& shadow_;

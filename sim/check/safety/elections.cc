@@ -140,10 +140,6 @@ void election_won(Shadow& shadow, Findings& findings, const ServerShadow& winner
              cluster_fact("has votes for it on disk at {}", shadow.who(configuration, voted))},
             "server {} leads term {} without the votes of a majority", winner.id, term);
     }
-    if (winner.options.never_leads()) {
-        findings.report(kVoteTruth, "server {} is elected in term {}, but its priority is zero",
-                        winner.id, term);
-    }
     const LogIndex owed = shadow.chosen_before(term);
     if (!winner.memory.log.has(owed, shadow.chosen.at(owed))) {
         const LogIndex agreed = shadow.chosen_in(winner.memory.log);

@@ -12,13 +12,13 @@
 namespace wavetank::oracles {
 namespace {
 
-bool edge_allowed(Role from, Role to, bool asked_by_leader) {
+bool edge_allowed(Role from, Role to, bool asked_by_leader, bool has_campaigned) {
     switch (from) {
         case Role::Follower:
             return to == Role::Follower || to == Role::PreCandidate ||
                    (to == Role::Candidate && asked_by_leader);
         case Role::PreCandidate:
-            return to != Role::Leader;
+            return to != Role::Leader || has_campaigned;
         case Role::Candidate:
             return to != Role::Candidate;
         case Role::Leader:
@@ -164,7 +164,7 @@ class RoleWalk {
 
  private:
     void enter(Role next) {
-        if (!edge_allowed(role_, next, asked_)) {
+        if (!edge_allowed(role_, next, asked_, server_.memory.vote == server_.id)) {
             findings_.report(kRoleEdges,
                              "server {} changed from {} to {} (its term before the step was {})",
                              server_.id, name_of(role_), name_of(next), server_.memory.term);
@@ -184,10 +184,6 @@ class RoleWalk {
 };
 
 void RoleWalk::may_campaign() {
-    if (server_.options.never_leads()) {
-        findings_.report(kCandidacy, "server {} is {} (term {}), but its priority is zero",
-                         server_.id, name_of(role_), now_.current_term);
-    }
     // A server that was created again cannot know that before its pre-votes.
     const bool asks_first = role_ == Role::PreCandidate && server_.disk.hard_state.unproven;
     if (!shadow_.has_joined(server_) && !asks_first) {

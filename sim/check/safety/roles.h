@@ -13,10 +13,11 @@ namespace wavetank::oracles {
 // ---
 //
 // The allowed changes are: follower -> pre-candidate -> candidate -> leader; any role -> follower;
-// and a pre-candidate or candidate whose timeout ends -> pre-candidate. A follower becomes
-// candidate directly only when it processes a TimeoutNow from the leader of its term. Evidence: the
-// role before and after the step, and the events in between. The events are needed because one step
-// may contain several changes (a sole voter goes from follower to leader in one step).
+// a pre-candidate or candidate whose timeout ends -> pre-candidate; and a pre-candidate that has
+// campaigned in its term -> leader, if the votes come late. A follower becomes candidate directly
+// only when it processes a TimeoutNow from the leader of its term. Evidence: the role before and
+// after the step, and the events in between. The events are needed because one step may contain
+// several changes (a sole voter goes from follower to leader in one step).
 //
 // Four more conditions are checked. A new candidacy has a new term, and the candidate votes for
 // itself. Becoming a pre-candidate changes neither term nor vote. A leader that steps down reports
@@ -27,10 +28,9 @@ namespace wavetank::oracles {
 //
 // A server campaigns only if it is a voter in the configuration in force in its log. A voter of the
 // configuration before may also campaign, while it does not know that the new one is committed. A
-// server of priority zero never campaigns. A server whose disk was wiped does not campaign before
-// it has got back what was chosen by then. A candidacy that no leader has requested needs pre-votes
-// of a majority of each half. Evidence: the configurations in the log, and the replies that were
-// sent.
+// server whose disk was wiped does not campaign before it has got back what was chosen by then. A
+// candidacy that no leader has requested needs pre-votes of a majority of each half. Evidence: the
+// configurations in the log, and the replies that were sent.
 //
 // Called before the shadow of the log follows the step.
 WAVETANK_RARE void role_edges(Shadow& shadow, Findings& findings, ServerShadow& server,

@@ -128,15 +128,6 @@ TEST(ElectionSafety, AMajorityOfDurableVotes) {  // known bug E08: one vote is c
     story.expect("election safety", "has votes for it on disk at {1,2}");
 }
 
-TEST(VoteTruth, NobodyOfPriorityZeroIsElected) {  // planted bug P11
-    Story story(3);
-    story.options(2).priority = 0;
-    story.crash(2);
-    story.start(2, story.empty_image(2));
-    story.elect(2, 1, {1});
-    story.expect("vote truth", "server 2 is elected in term 1, but its priority is zero");
-}
-
 TEST(ElectionSafety, EachHalfOfAJointConfiguration) {
     Findings findings;
     const auto id = [](uint32_t n) { return ServerId(n); };

@@ -565,11 +565,9 @@ TEST(RequiredActions, ALeaderAcceptsNoMoreThanABurst) {
     EXPECT_THAT(found_with_burst(options, 320, 5), testing::HasSubstr("may accept 320 more"));
 }
 
-// With a written limit, only an old backlog restricts the burst.
 TEST(RequiredActions, ALeaderWithAnOldBacklogAcceptsLess) {
     Options options = tight_options();
     options.sizes.burst_bytes = 16'000;
-    options.large_bursts = true;
     EXPECT_EQ(found_with_burst(options, 16'000, 2), "");
     EXPECT_THAT(found_with_burst(options, 1600, 2), testing::HasSubstr("may accept 100 more"));
 }
@@ -586,7 +584,6 @@ std::string found_in_interim(uint64_t attempts) {
     liar.shows_options = [](Options& shown) { shown.priority = shown.id == ServerId(3) ? 1 : 0; };
     Options options = tight_options();
     options.priority = 0;
-    options.interim_leader = true;
     const RandomCluster::Conditions conditions{.propose_percent = 0, .read_percent = 0};
     RandomCluster cluster(cluster_with(3, 3), options, 1, conditions, liar);
     cluster.run(30'000);

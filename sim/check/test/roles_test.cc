@@ -161,16 +161,6 @@ TEST(Candidacy, OnlyVotersCampaign) {
                  "the configuration at index 0");
 }
 
-TEST(Candidacy, NobodyOfPriorityZeroCampaigns) {  // known bug P11
-    Story story(3);
-    story.options(2).priority = 0;
-    story.crash(2);
-    story.start(2, story.empty_image(2));
-    story.server(2).role = Role::PreCandidate;
-    story.step(2, {BecamePreCandidate{Term(0)}});
-    story.expect("candidacy", "but its priority is zero");
-}
-
 // Server 1 leads, and has removed itself from the configuration. The change is not committed.
 void remove_the_leader(Story& story) {
     begin(story);

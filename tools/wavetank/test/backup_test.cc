@@ -130,7 +130,7 @@ TEST_F(BackupTest, ACreatedServerDoesNotHelpToLoseAWrite) {
     EXPECT_EQ(client("get a"), "2\n");
 }
 
-TEST_F(BackupTest, StatusAndLogTellWhyNobodyLeads) {
+TEST_F(BackupTest, StatusTellsWhyNobodyLeadsAndAWitnessBlocksNoElection) {
     describe(7, "priority: 0");
     cluster("start");
     client("put a 1");
@@ -140,14 +140,6 @@ TEST_F(BackupTest, StatusAndLogTellWhyNobodyLeads) {
     EXPECT_TRUE(eventually(
         [&] { return here("client status").out.find("too few voters") != std::string::npos; }));
     const Background second(serve(2), folder_ + "/2.log");
-    const char* const cure = "priority of server 3";
-    EXPECT_TRUE(
-        eventually([&] { return here("client status").out.find(cure) != std::string::npos; }));
-    EXPECT_TRUE(
-        eventually([&] { return read("3.log").find("its priority") != std::string::npos; }));
-    cluster("kill 3");
-    describe(7);
-    cluster("start 3");
     EXPECT_EQ(client("get a"), "2\n");
 }
 

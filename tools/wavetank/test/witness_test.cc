@@ -1,4 +1,4 @@
-// The commands accept a witness, and say once what it is.
+// The commands accept a witness.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -28,31 +28,13 @@ class WitnessTest : public ProgramFolder {
     Ended client(const std::string& words) const {
         return wavetank("client " + words + " --timeout 60s --cluster " + folder_);
     }
-    static std::size_t notices_in(const std::string& text) {
-        std::size_t count = 0;
-        for (const std::string_view line : lines_of(text)) {
-            if (line.find("notice: a witness is a voter") != std::string_view::npos) ++count;
-        }
-        return count;
-    }
 };
 
-TEST_F(WitnessTest, AScenarioHasOneNoticeForAllSeeds) {
-    write("w.textproto", R"(story: "s" duration: "1s" members { voters: [1, 2] witnesses: 3 })");
-    for (const char* command : {"check ", "run --seeds 1..3 --jobs 2 "}) {
-        const Ended ended = run(WAVETANK_PROGRAM, command + folder_ + "/w.textproto");
-        EXPECT_EQ(ended.code, 0) << ended.out << ended.err;
-        EXPECT_EQ(notices_in(ended.err), 1U) << ended.err;
-        EXPECT_EQ(notices_in(ended.out), 0U);
-    }
-}
-
-TEST_F(WitnessTest, ARealOneVotesAndNeverLeads) {
+TEST_F(WitnessTest, ARealOneVotesAndIsNoTransferTarget) {
     write_cluster({"VOTER", "VOTER", "WITNESS", "SPARE"});
     const Ended started = wavetank("cluster start --timeout 60s --dir " + folder_);
     ASSERT_EQ(started.code, 0) << started.err;
-    EXPECT_EQ(notices_in(started.err), 1U);
-    EXPECT_EQ(notices_in(read("3.log")), 1U);
+    EXPECT_THAT(started.err, testing::Not(HasSubstr("witness")));
     EXPECT_THAT(client("member list").out, HasSubstr("   3  voter"));
     ASSERT_EQ(client("member remove 3").code, 0);
 
