@@ -206,6 +206,7 @@ void Raft::give_up_asked(bool everything) {
         no_forwards_until_ = now_;
     } else if (given_up > 0 && unanswered_in_a_row_ >= kFewForwards) {
         no_forwards_until_ = now_ + longest * kTimeoutsWithFewForwards;
+        few_forwards_until_ = no_forwards_until_ + longest * kTimeoutsWithFewForwards;
     }
 }
 

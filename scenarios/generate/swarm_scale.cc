@@ -129,7 +129,7 @@ void draw_slow_disks(Draws& draws, Setup* setup) {
     ChangeDisk slow{.change = {.kind = DiskChangeKind::Slow}, .target = {.kind = TargetKind::All}};
     slow.change.write = uniform(draws.happens("slow_disks.vary", 50) ? write / 2 : write, write);
     const Crash crash{.target = {.kind = TargetKind::Leader}, .restart_after = write};
-    setup->duration = write;
+    setup->duration = milliseconds(750);
     setup->timeline = {
         {.when = Expect{.metric = Metric::OperationsOk, .min = 1},
          .within = seconds(10),
@@ -151,17 +151,26 @@ void draw_large_transactions(Draws& draws, Setup* setup) {
     setup->workload = {
         .clients = 1, .mix = {.get = 0, .put = 1, .append = 0, .cas = 0, .erase = 0}, .keys = 1};
     setup->workload.value_bytes =
-        static_cast<uint32_t>(draws.between("large_transactions.bytes", {500'000, 700'000}));
-    draw_short_timeouts(draws, setup);
-    setup->client_network = LinkQuality();
-    setup->disk.on_crash = CrashRule::Torn;
-    setup->workload.think = uniform({}, milliseconds(100));
+        static_cast<uint32_t>(draws.between("large_transactions.bytes", {490'000, 550'000}));
+    // The server is back at work soon after each crash, and its disk is always busy.
+    setup->options.election_timeout_min = milliseconds(20);
+    setup->options.election_timeout_max = milliseconds(30);
+    setup->options.heartbeat_interval = milliseconds(6);
+    setup->network = setup->client_network = LinkQuality();
+    setup->links.clear();
+    setup->disks.clear();
+    setup->initial.clear();
+    setup->disk = {.write = uniform(milliseconds(4), milliseconds(6)),
+                   .on_crash = CrashRule::Torn,
+                   .storage = StorageKind::Sqlite};
+    setup->workload.think = setup->workload.backoff = uniform({}, milliseconds(1));
+    setup->workload.request_timeout = milliseconds(20);
     NemesisSetup nemesis;
-    nemesis.crash = nemesis.crash_at_writes = 1;
-    nemesis.interval = uniform(milliseconds(200), milliseconds(400));
-    nemesis.duration = uniform({}, milliseconds(20));
+    nemesis.crash = 1;
+    nemesis.interval = uniform(milliseconds(35), milliseconds(55));
+    nemesis.duration = uniform({}, milliseconds(1));
     setup->nemesis = nemesis;
-    setup->duration = milliseconds(600);
+    setup->duration = milliseconds(750);
 }
 
 // Partitions and crashes leave groups of every size, also of exactly one half.

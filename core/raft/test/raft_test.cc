@@ -162,18 +162,17 @@ TEST(DeferredMessages, OwnVoteIsDroppedWhenTheCampaignIsOver) {
     EXPECT_EQ(core.raft.role(), Role::Follower);
 }
 
-// A slow disk finishes the write only after the timeout: the campaign of the earlier round must not
-// be continued.
-TEST(DeferredMessages, OwnVoteOfAnAbandonedRoundIsDropped) {
+// A slow disk finishes the write only after the timeout: the campaign must wait for it.
+TEST(DeferredMessages, ACampaignOutlastsTheWritesBeforeItsOwnVote) {
     OneCore core({.term = 1, .slow_disk = true});
     campaign_behind_a_write(core);
     core.wake();
     core.sync();
     core.wake();
-    ASSERT_EQ(core.raft.role(), Role::PreCandidate);
+    EXPECT_TRUE(core.sends.empty());
     core.sync();
-    EXPECT_TRUE(core.sent<RequestVote>().empty());
-    EXPECT_EQ(core.raft.role(), Role::PreCandidate);
+    EXPECT_EQ(core.sent<RequestVote>().size(), 2U);
+    EXPECT_EQ(core.raft.role(), Role::Candidate);
 }
 
 // The ABA race (etcd: async_storage_writes_append_aba_race): a late completion for entries that

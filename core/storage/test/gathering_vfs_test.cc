@@ -106,6 +106,32 @@ TEST_F(GatheringVfsTest, LargeTransactionsAreNotKept) {
     EXPECT_EQ(std::filesystem::file_size(path("a-wal")), 40U * (64 << 10));
 }
 
+TEST_F(GatheringVfsTest, TheWritesOfALargeTransactionMeetAtSectors) {
+    // The system's VFS, except that a write only notes where it begins.
+    static std::vector<sqlite3_int64> offsets;
+    static sqlite3_io_methods methods;
+    offsets.clear();
+    sqlite3_vfs noting = *sqlite3_vfs_find(nullptr);
+    noting.zName = "noting";
+    noting.xOpen = [](sqlite3_vfs* vfs, const char* name, sqlite3_file* file, int flags, int* out) {
+        const int code = sqlite3_vfs_find(nullptr)->xOpen(vfs, name, file, flags, out);
+        methods = *file->pMethods;
+        methods.xWrite = [](sqlite3_file*, const void*, int, sqlite3_int64 offset) {
+            offsets.push_back(offset);
+            return SQLITE_OK;
+        };
+        file->pMethods = &methods;
+        return code;
+    };
+    ASSERT_EQ(sqlite3_vfs_register(&noting, 0), SQLITE_OK);
+    RawFile(*GatheringVfs::over("noting"), path("a-wal"), SQLITE_OPEN_WAL)
+        .write(std::string(500'000, 'p'), 1080);
+    sqlite3_vfs_unregister(&noting);
+    ASSERT_GT(offsets.size(), 2U);
+    EXPECT_EQ(offsets[0], 1080);
+    for (std::size_t i = 1; i < offsets.size(); ++i) EXPECT_EQ(offsets[i] % 4096, 0);
+}
+
 TEST_F(GatheringVfsTest, ADatabaseIsWrittenAtOnce) {
     RawFile database(*vfs_, path("a"), SQLITE_OPEN_MAIN_DB);
     database.write("page", 0);

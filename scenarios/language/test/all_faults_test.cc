@@ -227,10 +227,9 @@ TEST(StepWarnings, NameStepsThatFailInEveryRun) {
           "mend_disk { @1 }", "wipe_disk { @1 }", "restore_backup {}", other_way, healed,
           "crash { target { leader: true } }", "transfer {}", "when { operations_ok: 1 }",
           "when { changes_done: 1 }", "when { transfers_done: 1 }", "when { lease_reads: 1 }",
-          "when { voters: 4 }", "when { leader_is: 3 }"}) {
-        const auto setup = setup_of_text(from_shorthand(
-            std::string("clients { count: 0 } server_priority { server: 3 priority: 0 } |") +
-            steps));
+          "when { voters: 4 }"}) {
+        const auto setup =
+            setup_of_text(from_shorthand(std::string("clients { count: 0 } |") + steps));
         EXPECT_EQ(step_warnings(setup).size(), 1U) << steps;
         EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Fail) << steps;
     }

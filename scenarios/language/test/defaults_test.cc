@@ -10,6 +10,7 @@
 #include <regex>
 
 #include "core/base/text.h"
+#include "core/config/block.h"
 #include "core/config/deployment.h"
 #include "scenarios/language/explain.h"
 #include "scenarios/language/files.h"

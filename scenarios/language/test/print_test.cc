@@ -439,6 +439,8 @@ TEST(Print, EverythingIsEveryFieldOfTheSchema) {
         "wavetank.scenario.Repeat.step",
         // It does not go with leases. AllConditions prints and reads it.
         "wavetank.scenario.Step.campaign",
+        // It has no effect.
+        "wavetank.config.Options.interim_leader",
     };
     collect_set(message, &given);
     std::set<std::string> all;

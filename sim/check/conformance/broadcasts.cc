@@ -92,8 +92,13 @@ void BroadcastOracle::judge_messages(const ServerStep& step, Leader& leader) {
         }
         served = append->gives_vote == 0 ? send.to : ServerId();
     }
-    if (served) leader.may_begin_round = false;
     leader.may_broadcast = false;
+    // While 16 rounds are open, the next one may wait for a message to all.
+    if (leader.must_begin_round && !begins_round && leader.round >= 16 &&
+        !leaders_.is_confirmed(step.server, leader.round - 15)) {
+        return;
+    }
+    if (served) leader.may_begin_round = false;
     if (!std::exchange(leader.must_begin_round, false) || begins_round) return;
     const auto& members = shadow_.configuration_of(step.server).all();
     if (std::all_of(members.begin(), members.end(), [&](ServerId id) { return id == own; })) return;

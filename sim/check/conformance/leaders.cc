@@ -38,6 +38,17 @@ Duration time_until(Instant leases_end, const ServerStep& step) {
     return leases_end - now + nanoseconds(1);
 }
 
+// Requires that the leader has this entry in memory.
+Duration age_of(const ServerStep& step, LogIndex index) {
+    return saturated_difference(saturated(step.now.clock.local, step.now.log_clock_ahead),
+                                step.now.log->entry_at(index).time);
+}
+
+bool is_young(const ServerStep& step, LogIndex index) {
+    return step.now.log->in_memory(index) &&
+           age_of(step, index) < step.server.options.election_timeout_max;
+}
+
 }  // namespace
 
 Instant LeaderOracle::majority_answered(const ServerShadow& server, const Leader& leader) const {
@@ -200,8 +211,10 @@ inline void LeaderOracle::take_answer(const ServerStep& step, Leader& leader,
     Peer& peer = leader.peers[from->position];
     if (!answer.only_term && answer.epoch != peer.epoch) return;
     peer.heard = step.server.memory.local_time;
-    if (answer.only_term || answer.match == leader.last ||
-        step.received<InstallSnapshotReply>() != nullptr) {
+    const auto* entries = step.received<AppendEntriesReply>();
+    if (answer.only_term || entries == nullptr ||
+        (entries->success &&
+         (answer.match == leader.last || is_young(step, answer.match.next())))) {
         peer.kept_up = peer.heard;
     }
     if (answer.only_term) return;
@@ -221,10 +234,9 @@ inline void LeaderOracle::take_answer(const ServerStep& step, Leader& leader,
     const auto& heard = from->memory.heard_leader;
     if (could && (heard.term != leader.term || heard.at == peer.heard_leader)) return;
     // Nor does it while the peer still receives older messages from the queue of a slow link.
-    const auto* reply = step.received<AppendEntriesReply>();
-    const bool rejects = reply != nullptr && !reply->success;
+    const bool rejects = entries != nullptr && !entries->success;
     const bool answers_older =
-        rejects ? reply->rejected_index != peer.prev : answer.match < peer.prev;
+        rejects ? entries->rejected_index != peer.prev : answer.match < peer.prev;
     if (could && answers_older) return;
     peer.heard_leader = heard.at;
     peer.counted_at = step.server.memory.local_time;
@@ -290,9 +302,7 @@ void LeaderOracle::judge_backlog(const ServerStep& step, const Leader& leader) {
     if (leader.uncommitted_bytes <= small_burst) return;
     if (shadow_.tree[step.server.memory.log.last()].kind != EntryKind::Command) return;
     const Duration period = options.election_timeout_min;
-    const Duration age =
-        saturated_difference(saturated(step.now.clock.local, step.now.log_clock_ahead),
-                             step.now.log->entry_at(step.now.commit_index.next()).time);
+    const Duration age = age_of(step, step.now.commit_index.next());
     uint64_t recent = 0;
     for (const Commits& commits : leader.commits) {
         const Duration since = step.server.memory.local_time - commits.last;
@@ -399,6 +409,16 @@ void LeaderOracle::judge_end(const ServerStep& step, const Leader& leader) {
                              "majority answered {} ago; the limit is {}",
                              server.id, leader.term, rounded(silence), rounded(patience));
         }
+        Patience& learned = patience_[server];
+        const Duration limit =
+            std::max(learned.limit, server.options.election_timeout_max * kTimeoutsPerMessage);
+        const auto is_out_of_time = [&](ServerId id) {
+            return peer(leader, id).heard - peer(leader, id).kept_up >= limit;
+        };
+        if (left->reason == StepDownReason::QuorumLost &&
+            std::ranges::any_of(shadow_.configuration_of(server).all(), is_out_of_time)) {
+            learned = {limit * 2, server.memory.local_time, {}};
+        }
         const auto& sends = step.now.output->sends;
         const bool asks = std::any_of(sends.begin(), sends.end(), [](const Send& send) {
             return std::holds_alternative<TimeoutNow>(send.message);
@@ -466,8 +486,22 @@ void LeaderOracle::take_rejection(const ServerStep& step, Leader& leader,
 void LeaderOracle::take_part(const ServerStep& step, Leader& leader) {
     Peer& peer = leader.peers[shadow_.server(step.part_from()).position];
     const Instant now = step.server.memory.local_time;
-    if (now - peer.kept_up < step.server.options.election_timeout_max * kTimeoutsPerMessage)
-        peer.heard = now;
+    const Duration least = step.server.options.election_timeout_max * kTimeoutsPerMessage;
+    if (peer.heard - peer.kept_up < std::max(patience_[step.server].limit, least)) peer.heard = now;
+}
+
+void LeaderOracle::follow_patience(const ServerStep& step) {
+    const Instant now = step.server.memory.local_time;
+    if (step.server.memory.heard_leader.at != now) return;
+    Patience& patience = patience_[step.server];
+    if (step.part_from()) patience.took = now - patience.whole;
+    if (step.received<AppendEntries>() == nullptr && step.received<InstallSnapshot>() == nullptr)
+        return;
+    const Duration least = step.server.options.election_timeout_max * kTimeoutsPerMessage;
+    if (patience.limit == Duration()) patience.whole = now;  // the first one since its start
+    const Duration took = std::min(patience.took, patience.limit);
+    const Duration left = patience.limit - (now - patience.whole) / 100;
+    patience = {std::max(left, took >= least ? took * 2 : least), now, {}};
 }
 
 inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
@@ -485,7 +519,6 @@ inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
         }
         if (match->index > peer.match) {
             leader.news = match->index > step.before.commit;
-            peer.kept_up = step.server.memory.local_time;
             peer.answers = 0;
             peer.goes_back = false;
         }

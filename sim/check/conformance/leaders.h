@@ -46,10 +46,11 @@ class LeaderOracle {
  public:
     // Both outlive the oracle.
     LeaderOracle(Shadow& shadow, Findings& findings)
-        : shadow_(shadow), findings_(findings), leaders_(shadow) {}
+        : shadow_(shadow), findings_(findings), leaders_(shadow), patience_(shadow) {}
 
     void on_step(const ServerStep& step) {
         Leader& leader = leaders_[step.server];
+        if (step.now.role == Role::Follower) follow_patience(step);
         if (!leader.term && step.now.role != Role::Leader) return;
         if (step.part_from() && leader.term) take_part(step, leader);
         follow(step, leader);
@@ -91,7 +92,7 @@ class LeaderOracle {
         LogIndex agrees_to;
         uint64_t round = 0;    // the newest ReadIndex round that it has confirmed
         Instant heard;         // by the leader's clock
-        Instant kept_up;       // the same, of an answer that was not behind or had news
+        Instant kept_up;       // the same, of an answer that lacked no old entry
         uint64_t no_vote = 0;  // the number with which it last said that it has no vote
         bool votes = true;     // otherwise it counts in no majority
         LogIndex after_loss;   // the first entry since it said that it has no vote
@@ -163,6 +164,14 @@ class LeaderOracle {
         Request transfer;
         Request change;
     };
+
+    // How long the parts of a message count as contact. A server learns that as a follower.
+    struct Patience {
+        Duration limit;
+        Instant whole;  // the last message of a leader
+        Duration took;  // the parts of the next one, so far
+    };
+    void follow_patience(const ServerStep& step);
 
     const Peer& peer(const Leader& leader, ServerId id) const {
         return leader.peers[shadow_.server(id).position];
@@ -239,6 +248,7 @@ class LeaderOracle {
     Shadow& shadow_;
     Findings& findings_;
     SinceStart<Leader> leaders_;
+    SinceStart<Patience> patience_;
 };
 
 }  // namespace wavetank

@@ -196,6 +196,12 @@ inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, 
     if (step.now.drained() && std::exchange(timers.has_drawn, false) && !forwards) {
         judge_randomness(step, timers);
     }
+    if (step.woken() && server.memory.local_time >= timers.since + timers.least) {
+        const bool writes = timers.written < timers.issued ||
+                            server.disk.hard_state.current_term < step.now.current_term ||
+                            server.disk.hard_state.voted_for != step.now.voted_for;
+        timers.waits_for_disk |= writes && !knows_durable(server, LogIndex());
+    }
     const Instant latest = timers.since + timers.most;
     const bool late = step.woken() && server.memory.local_time >= latest;
     if (!late && step.deadline <= latest) return;
@@ -207,7 +213,6 @@ inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, 
         timers.leader_is_silent = true;
         return;
     }
-    timers.waits_for_disk |= step.woken() && !knows_durable(server, LogIndex());
     if (timers.waits_for_disk || timers.disk_stalls(server)) {
         timers.leader_is_silent |= step.woken();
         return;

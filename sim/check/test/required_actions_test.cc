@@ -569,7 +569,7 @@ TEST(RequiredActions, ALeaderWithAnOldBacklogAcceptsLess) {
     Options options = tight_options();
     options.sizes.burst_bytes = 16'000;
     EXPECT_EQ(found_with_burst(options, 16'000, 2), "");
-    EXPECT_THAT(found_with_burst(options, 1600, 2), testing::HasSubstr("may accept 100 more"));
+    EXPECT_THAT(found_with_burst(options, 8000, 2), testing::HasSubstr("may accept 500 more"));
 }
 
 // All servers have priority 0, so none hands over. The oracles are told that server 3 may lead, and
