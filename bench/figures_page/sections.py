@@ -263,10 +263,14 @@ def prediction(reports: dict[str, Any], rounds: Rounds, origin: str) -> Section:
         "The simulator can [predict](throughput.md#prediction) the speed of real servers. Each row "
         "has a real measurement of `wavetank bench cluster` with the options in the first column. "
         "An error of +20% means that the predicted value was 20% above the real one to its left. "
-        "The calibration uses none of these cases. The last six were chosen before the model of "
-        "the processor was adjusted, and were measured only afterwards.",
+        "The calibration uses none of these cases. The last six were chosen beforehand, and the "
+        "simulator's model was not adjusted to them.",
         table(["options", "bytes", "in flight", "messages/s", "error", "p50, ms", "error"], rows,
               text_columns=1),
+        "The prediction tends to be too high in two cases. With `--delay` and many messages in "
+        "flight, the relay competes for the processors, and servers that often sleep need more time "
+        "for each message. With reads and writes on a fast disk, real reads wait while a server "
+        "syncs, and simulated ones overtake the writes.",
         rounds.check(rates), origin], complete=True)
 
 

@@ -78,7 +78,8 @@ class Bench(unittest.TestCase):
                                           ("slow", "2000 + repeat", "FAIL", 1),
                                           ("noisy", "1000 * repeat", "UNKNOWN", 2)]:
             with sqlite3.connect(shutil.copy(self.file, self.folder / name)) as database:
-                database.execute(f"UPDATE sample SET elapsed_ns = {time}")
+                database.execute(f"UPDATE sample SET elapsed_ns = {time}, client_cpu_ns = 0,"
+                                 " others_percent = 0, steal_percent = 0")
             ended = self.call(WAVETANK, "bench", "show", "old", name, "--loss-max", "10%",
                               "--json", "loss.json", code=code)
             self.assertIn(f'"verdict": "{verdict.lower()}"',
