@@ -268,9 +268,9 @@ def prediction(reports: dict[str, Any], rounds: Rounds, origin: str) -> Section:
         table(["options", "bytes", "in flight", "messages/s", "error", "p50, ms", "error"], rows,
               text_columns=1),
         "The prediction tends to be too high in two cases. With `--delay` and many messages in "
-        "flight, the relay competes for the processors, and servers that often sleep need more time "
-        "for each message. With reads and writes on a fast disk, real reads wait while a server "
-        "syncs, and simulated ones overtake the writes.",
+        "flight, the relay competes for the processors, and servers that often sleep need more "
+        "time for each message. With reads and writes on a fast disk, real reads wait while a "
+        "server syncs, and simulated ones overtake the writes.",
         rounds.check(rates), origin], complete=True)
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The options and plans of `bench`, and result files of releases, with the real programs and servers.
+"""The options, plans and result files of `bench`, with the real programs and servers.
 
 usage: with_servers_test.py WAVETANK CLUSTER_LOAD
 """
