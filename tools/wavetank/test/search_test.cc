@@ -66,7 +66,7 @@ TEST_F(SearchTest, ShrinkKeepsThePremiseAndCountsAsRunDoes) {
 TEST_F(SearchTest, ShrinkNamesTheMessagesThatWereLost) {
     write("lossy.textproto", R"(story: "Nothing is lost." servers: 1
         client_network { loss: "60%" }
-        clients { count: 1 request_timeout: "3s" }
+        clients { count: 1 request_timeout: "3s" patient: false }
         step { when { operations_ok: 1 } within: "2s" })");
     const Ended shrunk = search("shrink 1 lossy.textproto");
     EXPECT_THAT(shrunk.out, HasSubstr("message_fault {")) << shrunk.err;
