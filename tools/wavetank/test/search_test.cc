@@ -62,11 +62,11 @@ TEST_F(SearchTest, ShrinkKeepsThePremiseAndCountsAsRunDoes) {
                 HasSubstr(" " + failed + " failed"));
 }
 
-// A client does not repeat its request in time.
+// A client neither repeats its request in time, nor asks for the status of its server.
 TEST_F(SearchTest, ShrinkNamesTheMessagesThatWereLost) {
     write("lossy.textproto", R"(story: "Nothing is lost." servers: 1
         client_network { loss: "60%" }
-        clients { count: 1 request_timeout: "3s" patient: false }
+        clients { count: 1 request_timeout: "9s" }
         step { when { operations_ok: 1 } within: "2s" })");
     const Ended shrunk = search("shrink 1 lossy.textproto");
     EXPECT_THAT(shrunk.out, HasSubstr("message_fault {")) << shrunk.err;
