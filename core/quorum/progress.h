@@ -108,7 +108,7 @@ struct Progress {
 
     // When the peer last answered in the current term. Used by check-quorum (thesis 6.2).
     Instant last_contact;
-    // The same for answers that show that the peer keeps up: it has got further, or lacks nothing.
+    // The same for answers that show that the peer keeps up: it lacks no old entry.
     Instant last_progress;
 
     // The newest read round that the peer has confirmed (thesis 6.4). Never decreases within a

@@ -26,7 +26,7 @@ std::span<const SwarmProfile> swarm_profiles() {
         {"lasting fault", 12, 20, 0, draw_lasting_fault, {3, 3, 5}, Memory},
         {"one operation", 179, 185, 8, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
         {"slow disks", 8, 0, 0, draw_slow_disks, {1, 3, 3, 5, 5}, Memory, KeyValue},
-        {"large transactions", 3, 0, 0, draw_large_transactions, {1}, Sqlite, KeyValue},
+        {"large transactions", 3, 0, 0, draw_large_transactions, {3}, Sqlite, KeyValue},
         {"lagging disk", 145, 140, 20, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
         {"interrupted snapshots", 115, 120, 0, draw_interrupted_snapshots, {3, 3, 3, 4}, Memory},
         {"changes behind a disk", 50, 45, 20, draw_changes_behind_disk, {3, 3, 4, 5}, Memory},

@@ -145,32 +145,27 @@ void draw_slow_disks(Draws& draws, Setup* setup) {
          .label = "step 4"}};
 }
 
+// The second entry opens the session of the client, and the third is its command. A sync that fails
+// leaves all its writes in the cache, and then the server loses its power.
 void draw_large_transactions(Draws& draws, Setup* setup) {
-    setup->options = Options();
-    setup->sessions = SessionLimits();
-    setup->workload = {
-        .clients = 1, .mix = {.get = 0, .put = 1, .append = 0, .cas = 0, .erase = 0}, .keys = 1};
-    setup->workload.value_bytes =
-        static_cast<uint32_t>(draws.between("large_transactions.bytes", {490'000, 550'000}));
-    // The server is back at work soon after each crash, and its disk is always busy.
-    setup->options.election_timeout_min = milliseconds(20);
-    setup->options.election_timeout_max = milliseconds(30);
-    setup->options.heartbeat_interval = milliseconds(6);
-    setup->network = setup->client_network = LinkQuality();
-    setup->links.clear();
-    setup->disks.clear();
-    setup->initial.clear();
-    setup->disk = {.write = uniform(milliseconds(4), milliseconds(6)),
-                   .on_crash = CrashRule::Torn,
-                   .storage = StorageKind::Sqlite};
-    setup->workload.think = setup->workload.backoff = uniform({}, milliseconds(1));
-    setup->workload.request_timeout = milliseconds(20);
-    NemesisSetup nemesis;
-    nemesis.crash = 1;
-    nemesis.interval = uniform(milliseconds(35), milliseconds(55));
-    nemesis.duration = uniform({}, milliseconds(1));
-    setup->nemesis = nemesis;
+    const uint64_t bytes = draws.between("large_transactions.bytes", {500'000, 600'000});
+    slow_links(static_cast<uint32_t>(bytes), 0, setup);
+    setup->disk.on_crash = CrashRule::Torn;
+    setup->workload.clients = setup->workload.keys = 1;
+    setup->workload.think = uniform(seconds(1), seconds(2));
+    const Target all{.kind = TargetKind::All};
+    const ChangeDisk fail{.change = {.kind = DiskChangeKind::Fail, .errors = {.sync = true}},
+                          .target = all,
+                          .mend_after = milliseconds(50)};
     setup->duration = milliseconds(750);
+    setup->timeline = {{.when = Expect{.metric = Metric::Commit, .min = 2},
+                        .within = seconds(10),
+                        .action = fail,
+                        .label = "step 1"},
+                       {.after = milliseconds(100), .action = Restart{all, {}}, .label = "step 2"},
+                       {.when = Expect{.metric = Metric::OperationsOk, .min = 1},
+                        .within = seconds(30),
+                        .label = "step 3"}};
 }
 
 // Partitions and crashes leave groups of every size, also of exactly one half.

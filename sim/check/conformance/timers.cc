@@ -207,9 +207,10 @@ inline void TimerOracle::judge_follower(const ServerStep& step, Timers& timers, 
     if (!late && step.deadline <= latest) return;
     if (!must_campaign(server)) {
         if (!step.woken()) return;
+        const bool waits = timers.waits_for_disk || timers.disk_stalls(server);
         begin_timeout(step, timers, "let a timeout pass");
-        // The stalled write may give it its vote back. Then the campaign only waits for that.
-        if (timers.disk_stalls(server) && !may_vote(server)) timers.least = {};
+        // The open write may give it its vote back. Then the campaign only waits for that.
+        if (waits && !may_vote(server)) timers.least = {};
         timers.leader_is_silent = true;
         return;
     }
