@@ -110,7 +110,6 @@ void read_witnesses(const Block& file, Deployment* deployment) {
         if (blocks[i].has("role") && blocks[i].enumerator("role") == "WITNESS") {
             any_witness = true;
             server.priority = 0;
-            if (!deployment->options.interim_leader) blocks[i].notice("role", kWitnessNotice);
         }
         any_leads |= server.role == DeployedRole::Voter && server.priority > 0;
     }

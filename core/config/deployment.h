@@ -53,12 +53,6 @@ struct Deployment {
     Options options_of(ServerId id) const;
 };
 
-// The notice for a file that names a witness.
-inline constexpr const char* kWitnessNotice =
-    "a witness is a voter with priority 0: it keeps all data and never leads, unless the options "
-    "have `interim_leader: true`. Without that, there is no leader while only it has the newest "
-    "entries";
-
 // An error has a line for each mistake. `file_name` is used in messages.
 Result<Deployment> parse_deployment(std::string_view text, std::string_view file_name);
 // Reads and parses the file; for a folder, the file cluster.textproto in it. `tls` is changed from

@@ -69,9 +69,10 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
     if (profile.timeouts_max > 0 && target == SwarmTarget::KeyValue && draws.dense()) {
         shorten(profile.timeouts_max, &setup);
     }
-    // Clients that repeat their requests show more bugs of the servers.
-    if (target > SwarmTarget::Library && draws.happens("patient", 20))
-        setup.workload.patient = true;
+    // Clients that repeat their requests show more bugs of the servers. But copies of reads would
+    // keep a narrow link full for ever.
+    setup.workload.patient = setup.client_network.bytes_per_second > 0 ||
+                             (target > SwarmTarget::Library && draws.happens("patient", 20));
     draw_additions(draws, target, &setup);
     draw_priorities(draws, target, &setup);
     draw_late_single_messages(draws, &setup);

@@ -48,9 +48,8 @@ void draw_overload(Draws& draws, Setup* setup) {
     workload.operation_timeout =
         workload.request_timeout * static_cast<int64_t>(draws.scaled("overload.attempts", {2, 16}));
     workload.backoff = uniform({}, milliseconds(200));
-    // Replies fill the link of each client. Copies of reads would keep it full for ever.
+    // Replies fill the link of each client.
     if (draws.happens("overload.reads", 35)) {
-        workload.patient = true;
         workload.mix.get = 6;
         workload.keys = 8;
         setup->client_network.bytes_per_second = setup->network.bytes_per_second / workload.clients;

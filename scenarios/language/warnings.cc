@@ -56,7 +56,6 @@ struct PossibleLeader {
     Options options;
     Duration heartbeat;  // until a majority has answered a message
     Duration commit;     // the same, if they write before they answer
-    Duration election;   // the same, if it also writes before it asks
 };
 
 std::vector<PossibleLeader> possible_leaders(const Setup& setup, const UsualTimes& times) {
@@ -77,8 +76,7 @@ std::vector<PossibleLeader> possible_leaders(const Setup& setup, const UsualTime
         PossibleLeader leader{.id = id,
                               .options = setup.options,
                               .heartbeat = trips[majority],
-                              .commit = writes[majority],
-                              .election = times.disk(id) + writes[majority]};
+                              .commit = writes[majority]};
         for (const OptionsSetup& own : setup.server_options) {
             if (own.server == id) leader.options = own.options;
         }
@@ -87,37 +85,24 @@ std::vector<PossibleLeader> possible_leaders(const Setup& setup, const UsualTime
     return leaders;
 }
 
-struct TimeoutRule {
-    Duration PossibleLeader::*time;
-    Duration Options::*timeout;
-    const char* words;  // who, the time, the timeout
-};
-constexpr TimeoutRule kTimeoutRules[] = {
-    {&PossibleLeader::election, &Options::election_timeout_max,
-     "{} win an election: the votes of a majority take {}, and election_timeout_max is {}"},
-    {&PossibleLeader::heartbeat, &Options::election_timeout_min,
-     "{} stay leader: the round trip to a majority takes {}, and a leader steps down if it has no "
-     "answer within election_timeout_min, which is {}"},
-};
-
-void warn_of_timeouts(const std::vector<PossibleLeader>& leaders,
-                      std::vector<std::string>* warnings) {
-    for (const TimeoutRule& rule : kTimeoutRules) {
-        std::vector<std::string> slow;
-        const PossibleLeader* fastest = nullptr;
-        for (const PossibleLeader& leader : leaders) {
-            if (leader.*rule.time < leader.options.*rule.timeout) continue;
-            slow.push_back(std::to_string(leader.id.value()));
-            if (fastest == nullptr || leader.*rule.time < fastest->*rule.time) fastest = &leader;
-        }
-        if (fastest == nullptr) continue;
-        const std::string who = slow.size() == leaders.size()
-                                    ? "no server can"
-                                    : fmt::format("server{} {} cannot", slow.size() == 1 ? "" : "s",
-                                                  list_of(slow, "and"));
-        warnings->push_back(fmt::format(fmt::runtime(rule.words), who, rounded(fastest->*rule.time),
-                                        to_string(fastest->options.*rule.timeout)));
+void warn_of_round_trips(const std::vector<PossibleLeader>& leaders,
+                         std::vector<std::string>* warnings) {
+    std::vector<std::string> slow;
+    const PossibleLeader* fastest = nullptr;
+    for (const PossibleLeader& leader : leaders) {
+        if (leader.heartbeat < leader.options.election_timeout_min) continue;
+        slow.push_back(std::to_string(leader.id.value()));
+        if (fastest == nullptr || leader.heartbeat < fastest->heartbeat) fastest = &leader;
     }
+    if (fastest == nullptr) return;
+    const std::string who =
+        slow.size() == leaders.size()
+            ? "no server can"
+            : fmt::format("server{} {} cannot", slow.size() == 1 ? "" : "s", list_of(slow, "and"));
+    warnings->push_back(fmt::format(
+        "{} stay leader: the round trip to a majority takes {}, and a leader steps down if it has "
+        "no answer within election_timeout_min, which is {}",
+        who, rounded(fastest->heartbeat), to_string(fastest->options.election_timeout_min)));
 }
 
 void warn_of_elections(const Setup& setup, const std::vector<PossibleLeader>& leaders,
@@ -138,7 +123,7 @@ void warn_of_elections(const Setup& setup, const std::vector<PossibleLeader>& le
     }
     const Options& options = setup.options;
     const Duration range = options.election_timeout_max - options.election_timeout_min;
-    const Duration request = least([](const auto& each) { return each.election / 2; });
+    const Duration request = least([](const auto& each) { return each.heartbeat / 2; });
     if (leaders.size() > 1 && setup.server_options.empty() && range < request) {
         warnings->push_back(fmt::format(
             "votes will split again and again: the election timeouts differ by at most {}, and a "
@@ -199,7 +184,7 @@ std::vector<std::string> setup_warnings(const Setup& setup) {
     const std::vector<PossibleLeader> leaders = possible_leaders(setup, times);
     std::vector<std::string> warnings;
     if (leaders.empty()) return warnings;
-    warn_of_timeouts(leaders, &warnings);
+    warn_of_round_trips(leaders, &warnings);
     warn_of_elections(setup, leaders, &warnings);
     const WorkloadSetup& clients = setup.workload;
     if (clients.clients + clients.readers == 0) return warnings;

@@ -87,13 +87,13 @@ bool has_step(const Setup& setup) {
 }
 
 // An interim leader needs a successor in each majority. The first members have one if
-// leaders_can_win, but later members may not.
+// leaders_can_win, but later members may not. Another Raft may have no interim leaders.
 bool all_may_lead(const Setup& setup) {
     const bool members_change =
         (setup.nemesis && setup.nemesis->change_members > 0) || has_step<ChangeMembership>(setup);
     for (uint32_t i = 1; i <= setup.servers; ++i) {
         const ServerId id(i);
-        if (members_change ? priority_of(setup, id) == 0 : never_leads(setup, id)) return false;
+        if (priority_of(setup, id) == 0 && (members_change || !setup.system.empty())) return false;
     }
     return !members_change || !has_witnesses(setup);
 }

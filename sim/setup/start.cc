@@ -66,12 +66,6 @@ uint32_t priority_of(const Setup& setup, ServerId server) {
     return is_witness(setup, server) ? 0 : own_priority(setup, server);
 }
 
-bool never_leads(const Setup& setup, ServerId server) {
-    const auto own = std::ranges::find(setup.server_options, server, &OptionsSetup::server);
-    const Options& options = own == setup.server_options.end() ? setup.options : own->options;
-    return priority_of(setup, server) == 0 && !options.interim_leader;
-}
-
 bool has_witnesses(const Setup& setup) {
     if (!setup.witnesses.empty() || (setup.nemesis && setup.nemesis->witnesses_max > 0))
         return true;

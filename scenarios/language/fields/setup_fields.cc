@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <optional>
 
-#include "core/config/deployment.h"
 #include "core/config/fields.h"
 #include "core/config/server_options.h"
 #include "core/config/suggest.h"
@@ -203,7 +202,6 @@ void list_fields(const Fields& f, const NemesisSetup&) {
 }
 inline void check_fields(const Block& block, NemesisSetup* nemesis) {
     block.read("voters_min", &nemesis->voters_min, Range{.min = 1, .max = block.notes().servers});
-    if (nemesis->witnesses_max > 0) block.notice("witnesses_max", kWitnessNotice);
     if (has_faults(*nemesis) || nemesis->crash_at_writes > 0) return;
     block.error(
         "nemesis has no kind with a weight above 0, so nothing would ever happen; give for "
@@ -291,8 +289,7 @@ void check_somebody_leads(const Block& file, const Setup& setup) {
     const std::vector<Block> own = file.children("server_priority");
     const Block& place = own.empty() ? file.child("options") : own.back();
     place.error("priority",
-                "no voter may ever campaign, so there is never a leader; give one a "
-                "priority above 0");
+                "all voters have priority 0, so none serves clients; give one a priority above 0");
 }
 
 void check_disk(const Block& block, const DiskQuality& disk) {

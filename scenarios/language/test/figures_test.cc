@@ -234,7 +234,6 @@ TEST(Service, IsNotOwedIfVotesSplitAgainAndAgain) {
 TEST(Warnings, NameSettingsThatCannotWork) {
     const std::pair<const char*, const char*> cases[] = {
         {R"(network { latency { constant: "80ms" } })", "no server can stay leader"},
-        {R"(disk { write { constant: "160ms" } })", "no server can win an election"},
         {R"(link { from: 3 quality { latency { constant: "200ms" } } })", "server 3 cannot stay"},
         {R"(options { election_timeout_max: "150.1ms" })", "votes will split"},
         {R"(liveness { leader_within: "100ms" })", "comes too late"},
@@ -246,7 +245,8 @@ TEST(Warnings, NameSettingsThatCannotWork) {
         EXPECT_THAT(setup_warnings(setup_of_text(text)),
                     testing::Contains(testing::HasSubstr(part)));
     }
-    for (const char* fine : {"", "servers: 1", R"(network { latency { constant: "70ms" } })"}) {
+    for (const char* fine : {"", "servers: 1", R"(network { latency { constant: "70ms" } })",
+                             R"(disk { write { constant: "200ms" } })"}) {
         EXPECT_THAT(setup_warnings(setup_of_text(fine)), testing::IsEmpty()) << fine;
     }
 }

@@ -138,7 +138,15 @@ server_disk {
         powersafe_overwrite: false
     }
 }
-processor { turn { constant: "1ms" } input: "3us" bytes_per_second: 11 turn_bytes_max: 12 }
+processor {
+    turn { constant: "1ms" }
+    input: "3us"
+    bytes_per_second: 11
+    turn_bytes_max: 12
+    sync: "13us"
+    reply_bytes_per_second: 14
+    shared_cores: 15
+}
 clock { server: 1 offset: "-1ms" }
 clock { server: 2 drift_ppm: -3 }
 clock { server: 4 error_bound: "0s" }
@@ -171,7 +179,7 @@ clients {
     watches: "10%"
     may_be_unanswered: true
     size_may_be_refused: true
-    patient: true
+    patient: false
 }
 region { name: "east" servers: [1, 2, 3] clients: [1] }
 region { name: "west" servers: [4, 5, 6, 7] }

@@ -147,7 +147,7 @@ examples:
     row::option(option::kRole, "voter|learner",
                 "for member add; a new voter first gets the whole log"),
     row::option(option::kRole, "witness",
-                "the same as voter; the server never leads if its own FILE gives it priority 0"),
+                "the same as voter; it serves no client if its own FILE gives it priority 0"),
     row::output(option::kJson,
                 "for status and member list: also write the result as JSON; - prints only that",
                 unless_json),

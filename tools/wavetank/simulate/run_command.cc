@@ -75,7 +75,7 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
     for (Selected& each : selected.value().scenarios) {
         if (!each.setup || chosen_seeds(request.value()).kind == ChosenSeeds::Kind::Range) continue;
         each.limit_scope.seeds = each.setup->measure.seeds;
-        each.limit_scope.may_skip = each.setup->measure.names_seeds;
+        each.limit_scope.may_skip = each.setup->measure.has_own_seeds();
     }
     const uint64_t runs = RunPlan(selected.value().scenarios, chosen_seeds(request.value())).size();
     if (request.value().print_scenario) {

@@ -247,11 +247,12 @@ limits_of_files() {
     ends 0 run variants.textproto --seed 1 "${short[@]/#/--set=}" --details
     says 'checked .*the limit failover.max'
 
-    echo "$failover measure { seeds: 100 limit: 'failover.p99 < 2s' }" >seeds.textproto
+    echo "$failover measure { seeds: 101 limit: 'failover.p99 < 2s' }" >seeds.textproto
     ends 0 run seeds.textproto --seeds 1..20
-    says '^SKIPPED .*it is for 100 seeds, and has 20 runs'
+    says '^SKIPPED .*it is for 101 seeds, and has 20 runs'
     ends 2 run seeds.textproto --seeds 1..20 --strict-skipped
     ends 2 run seeds.textproto --seeds 1..20 --set measure.seeds=
+    ends 2 run seeds.textproto --seeds 1..20 --set measure.seeds=100
     ends 2 run seeds.textproto --seed 1 --set measure.seeds=
     says '^UNKNOWN .*it needs 100 values'
     ends 2 run seeds.textproto --seeds 1..20 --set 'measure.limit=failover.p99 < 2s'
@@ -268,10 +269,10 @@ limits_of_files() {
     done
     says '^FAILED .*failover.median'
     ends 0 run seeds.textproto --seeds "$seeds"
-    says "^PASSED .*holds over 100 values .*seeds 1\.\.100"
+    says "^PASSED .*holds over 101 values .*seeds 1\.\.101"
     sed -i "s/median < ${median}ms/median < 50ms/" seeds.textproto
     ends 1 run seeds.textproto --seeds 1..5
-    says '^FAILED .*seeds 1\.\.100'
+    says '^FAILED .*seeds 1\.\.101'
     says 'how it came about'
     ends 2 run seeds.textproto --seeds 1..2 --set 'step[4].within=250ms'
     says '^UNKNOWN .*; seed [0-9]+ fails'
