@@ -251,7 +251,7 @@ Result<int> run_talk(const Program& program, const Arguments& given) {
     }
     Duration wait = seconds(5);
     option::kTimeout.read(given, &wait);
-    if (::fcntl(STDOUT_FILENO, F_GETFD) < 0) {  // a socket would get its number
+    if ((::fcntl(STDOUT_FILENO, F_GETFL) & O_ACCMODE) == O_RDONLY) {  // see program_main
         program.err << "the output is closed, so no message could be shown\n";
         return kExitNotWritten;
     }

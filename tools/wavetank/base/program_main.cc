@@ -26,10 +26,11 @@ void keep_freed_memory() {
 }
 
 // Otherwise the next file or pipe gets the number of a closed stream, and then all that is printed.
-// A closed input stays unreadable, so that nobody takes it for an empty one.
+// Input and output stay unusable, so that nothing is taken for read or for shown.
 bool fill_closed_streams() {
     for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-        if (::fcntl(stream, F_GETFD) < 0 && ::open("/dev/null", O_WRONLY) != stream) return false;
+        const int mode = stream == STDOUT_FILENO ? O_RDONLY : O_WRONLY;
+        if (::fcntl(stream, F_GETFD) < 0 && ::open("/dev/null", mode) != stream) return false;
     }
     return true;
 }

@@ -154,7 +154,8 @@ class OutputFiles(unittest.TestCase):
             self.assertIn("seed: 1", file.read_text())
 
     def test_standard_output_keeps_what_it_has(self):
-        for option, beginning in (("--json", "{\n"), ("--trace", '{"number"')):
+        for option, beginning, verdict in (("--json", "{\n", '"verdict": "fail"'),
+                                           ("--trace", '{"number"', "\nFAIL ")):
             with tempfile.TemporaryFile("w+") as log:
                 print("earlier", file=log, flush=True)
                 subprocess.run([PROGRAM, "run", "-", "--seed", "1", option, "/dev/stdout"],
@@ -163,7 +164,7 @@ class OutputFiles(unittest.TestCase):
                 text = log.read()
                 self.assertTrue(text.startswith("earlier\n"))
                 self.assertIn("\n" + beginning, text)
-                self.assertIn("\nFAIL ", text)
+                self.assertIn(verdict, text)
 
     def test_an_access_list_stays(self):
         name, nobody = "system.posix_acl_access", 0xFFFFFFFF

@@ -34,11 +34,11 @@ class Surroundings(unittest.TestCase):
 
     def test_closed_streams_change_neither_the_verdict_nor_a_file(self):
         whole, trace = self.whole_trace(), self.folder / "trace"
-        for closing in ("<&-", ">&-", "2>&-", "<&- >&- 2>&-"):
+        for closing, code in (("<&-", 0), (">&-", 74), ("2>&-", 0), ("<&- >&- 2>&-", 74)):
             with self.subTest(closing):
                 done = subprocess.run(["sh", "-c", f'exec "$@" {closing}', "sh", *RUN,
                                        "--trace", trace], capture_output=True)
-                self.assertEqual(done.returncode, 0)
+                self.assertEqual(done.returncode, code)
                 self.assertTrue(trace.read_text() == whole)
 
     def test_a_trace_arrives_on_the_standard_output(self):
