@@ -183,6 +183,10 @@ const CertificateName* TextConnection::peer() const {
     return link_->tls ? &link_->tls->peer() : nullptr;
 }
 
+bool TextConnection::has_input() const {
+    return !link_->input.empty();
+}
+
 bool TextConnection::ended() {
     receive();
     return link_->ended;

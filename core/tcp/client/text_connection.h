@@ -35,6 +35,7 @@ class TextConnection {
     void write(const std::string& text);
     // True if the other side sends no more. What it has sent before may still be unread.
     bool ended();
+    bool has_input() const;
     // The time since which a lane waits for the other side: for bytes, or until it reads ours.
     // Nothing if no lane does, or if the other side is working.
     std::optional<std::chrono::steady_clock::time_point> silent_since() const {

@@ -69,7 +69,8 @@ class Conversation {
     std::string reply_to(const Request& request);
     // Gives back all reserved jobs. If the cluster cannot be reached, their time to run ends.
     void leave();
-    bool has_jobs() const { return !held_.empty(); }
+    // Waits while the client works on its jobs. It keeps its connection during that time.
+    void await_work();
 
  private:
     using Role = uint64_t LocalTube::*;
@@ -143,6 +144,24 @@ std::string Conversation::reply_to(const Request& request) {
     return ask(fmt::format("{} {}", request.verb, used_));  // peek-ready, -delayed or -buried
 }
 
+// A client that hangs must not keep others out, so its jobs are looked up while another one waits.
+void Conversation::await_work() {
+    Instant look = lane_.now() + kWatchMax;
+    while (!held_.empty() && !connection_.has_input() && !connection_.ended()) {
+        lane_.sleep(look);
+        if (lane_.now() < look) continue;
+        look = lane_.now() + kWatchMax;
+        if (lane_.now() >= session_.keep_alive_due()) session_.keep_alive();
+        if (front_.connections().unserved == 0) continue;
+        const uint64_t job = *held_.begin();
+        const std::string stats = ask(fmt::format("stats-job {}", job));
+        if (stats == kNoAnswer || stats.find("state: reserved") != std::string::npos) continue;
+        held_.erase(job);
+        look = lane_.now();
+    }
+    connection_.set_working(!held_.empty());
+}
+
 void Conversation::leave() {
     if (worked_) give_back_jobs();
     detach(used_, &LocalTube::users);
@@ -191,6 +210,7 @@ void Conversation::note_reserved(const std::string& reply) {
     if (!reply.starts_with("RESERVED")) return;
     if (!std::exchange(is_worker_, true)) ++front_.workers;
     held_.insert(number_in(reply).value_or(0));
+    connection_.set_working(true);
     if (held_.size() > kHeldMax) held_.erase(held_.begin());
 }
 
@@ -392,11 +412,11 @@ void speak_beanstalk(TextConnection& connection, ClientLoop::Lane& lane, ClientS
             break;
         }
         const std::string reply = conversation.reply_to(request);
-        connection.set_working(conversation.has_jobs());
         if (trace) {
             trace(fmt::format("client {}: {} -> {}", worker, printable(*line), printable(reply)));
         }
         connection.write(reply + "\r\n");
+        conversation.await_work();
     }
     conversation.leave();
     if (trace) trace(fmt::format("client {} has left", worker));

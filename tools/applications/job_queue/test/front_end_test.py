@@ -107,6 +107,13 @@ class FrontEndTest(WithCluster):
         self.assertEqual(worker.say(b"delete " + job), b"DELETED")
         self.assertEqual(producer.file.read(), b"")
 
+    def test_a_worker_gives_way_when_its_time_to_run_is_over(self):
+        process = self.front_end("--port", "0", "--max-clients", "1")
+        hung = self.client_of(process, b"hung")
+        hung.say(b"put 0 0 1 1\r\nx")
+        self.assertEqual(hung.ask(b"reserve")[1], b"x")
+        self.assertEqual(self.client_of(process, b"hung").ask(b"reserve")[1], b"x")
+
     def test_a_unix_socket_replaces_only_an_abandoned_one(self):
         path = pathlib.Path(self.folder, "socket")
         option = f"--listen=unix:{path}"
