@@ -35,7 +35,8 @@ int carry_out(const Program& program, const ClientCall& call, const KvCommand& c
     });
     if (!refusal.empty()) {
         program.err << "wavetank client: not done: " << refusal << "\n";
-        return kExitFailed;
+        // For a read, 1 says that there is no such key.
+        return command.function == KvFunction::Get ? kExitUnknown : kExitFailed;
     }
     if (!reply) {
         const char* outcome = "it may have been done or not; with --request-id it can be repeated";
@@ -171,8 +172,11 @@ more examples:
   wavetank client --cluster cluster.textproto --tls certificates \
       --as-client alice get colour
 
-exit code: 0 done; 1 there is no such key, or the value is not EXPECTED; 2 no
-answer in time, so the outcome is unknown; 64 wrong usage or file
+Write -- before a key or value that may begin with a dash.
+
+exit code: 0 done; 1 there is no such key, the value is not EXPECTED, or a write
+is refused; 2 no answer in time, so the outcome is unknown, or a read is
+refused; 64 wrong usage or file
 )"),
     row::required(option::kCluster),
 };

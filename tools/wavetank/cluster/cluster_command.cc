@@ -1,5 +1,6 @@
 // `wavetank cluster`: a cluster of processes on this machine, or on hosts that ssh reaches.
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -189,6 +190,10 @@ int end(const Program& program, const ClusterCall& call, const LocalCluster& clu
 }
 
 int reload(const Program& program, const ClusterCall& call, const LocalCluster& cluster) {
+    if (cluster.cuttable()) {
+        return not_done(program, Error{"the relay of a cuttable cluster reads the cluster's file "
+                                       "only at its start; use 'stop' and 'start'"});
+    }
     for (const ServerId id : call.servers) {
         if (const auto problem = cluster.send_files(id)) return not_done(program, *problem);
     }
@@ -392,12 +397,20 @@ Result<LocalCluster> create_cluster(const ClusterCall& call, const Deployment& d
                                    LocalCluster::Ports::AsGiven);
 }
 
-// The process ids are private, and without them all servers would seem to be stopped.
-std::optional<Error> refuse_foreign_folder(const std::string& directory) {
+// The process ids are private, and without them all servers would seem to be stopped. Servers that
+// root starts would not admit the cluster's owner, and would leave files that this user cannot
+// read.
+std::optional<Error> refuse_foreign_folder(const std::string& directory, bool starts) {
     std::error_code failure;
     bool is_closed = false;
     for (const auto& file : std::filesystem::directory_iterator(directory, failure)) {
-        is_closed |= file.path().extension() == ".pid" && ::access(file.path().c_str(), R_OK) != 0;
+        const std::filesystem::path& path = file.path();
+        is_closed |= path.extension() == ".pid" && ::access(path.c_str(), R_OK) != 0;
+        struct stat about {};
+        const bool is_log = path.extension() == ".log" && ::stat(path.c_str(), &about) == 0;
+        if (!starts || !is_log || about.st_uid == ::geteuid()) continue;
+        return Error{fmt::format("the cluster in {} runs as user {}; start it as that user",
+                                 directory, about.st_uid)};
     }
     if (!is_closed && failure != std::errc::permission_denied) return std::nullopt;
     return Error{
@@ -479,7 +492,7 @@ Result<int> run_verb(const Program& program, const Arguments& arguments, std::st
     Result<ClusterCall> call = read_cluster_call(arguments);
     if (!call.ok()) return call.error();
     call.value().json = json;
-    if (auto problem = refuse_foreign_folder(call.value().directory))
+    if (auto problem = refuse_foreign_folder(call.value().directory, verb->run == start))
         return not_done(program, *problem);
     const bool is_new = verb->run == start &&
                         !std::filesystem::exists(LocalCluster::file_in(call.value().directory));

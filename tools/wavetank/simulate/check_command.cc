@@ -1,5 +1,7 @@
 // `wavetank check`: parses and explains scenarios, cluster files and plans without running them.
 #include <fmt/format.h>
+#include <grp.h>
+#include <pwd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -139,6 +141,18 @@ class FileChecks {
     void check_cluster(const std::string& file, const Result<Deployment>& cluster) {
         if (!is_good(cluster)) return;
         for (const std::string& notice : cluster.value().notices) program_.err << notice << "\n";
+        const auto tell_missing = [&](const char* what, const std::string& name,
+                                      const void* entry) {
+            if (entry != nullptr || name.find_first_not_of("0123456789") == name.npos) return;
+            program_.err << printable(
+                fmt::format("{}: warning: this host has no {} '{}'\n", file, what, name));
+        };
+        // NOLINTBEGIN(concurrency-mt-unsafe): this command has one thread.
+        for (const std::string& name : cluster.value().allowed_users)
+            tell_missing("user", name, ::getpwnam(name.c_str()));
+        for (const std::string& name : cluster.value().allowed_groups)
+            tell_missing("group", name, ::getgrnam(name.c_str()));
+        // NOLINTEND(concurrency-mt-unsafe)
         explain(file, cluster_page(cluster.value()));
     }
 

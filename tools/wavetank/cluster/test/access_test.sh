@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/own_servers.sh"
 
 # The servers run as `owner`. `clerk` is in the group `office`, but that is not its first group.
 printf '%s:x:%s:%s::/:/bin/sh\n' root 0 0 owner 61001 61001 guest 61002 61002 clerk 61003 61003 >passwd
-printf '%s\n' root:x:0: office:x:62000:clerk >group
+printf '%s\n' root:x:0: guest:x:61002: office:x:62000:clerk >group
 install -m 755 "$program" copy
 chmod 644 passwd group
 mount --bind passwd /etc/passwd
@@ -35,11 +35,10 @@ users() {
     start --servers 2 --cuttable
     client put key precious
     program=./copy client get key
-    for operation in 'get key' 'put key lost'; do
-        # shellcheck disable=SC2086  # two or three words
-        program=./guest ends 1 client --cluster file --timeout 60s $operation
-        says "$refusal"
-    done
+    program=./guest ends 2 client --cluster file --timeout 60s get key
+    says "$refusal"
+    program=./guest ends 1 client --cluster file --timeout 60s put key lost
+    says "$refusal"
     head -c 900000 /dev/zero >large
     chmod 644 large
     for _ in {1..20}; do
@@ -54,15 +53,27 @@ users() {
     program=./guest ends 1 cluster stop --dir disk/c
     says 'runs as another user'
 
-    cp disk/c/1.textproto plain
+    ends 1 cluster reload --dir disk/c
+    says "'stop' and 'start'"
+    ends 0 cluster stop --dir disk/c
+    program=./copy ends 1 cluster start --dir disk/c
+    says 'runs as user 61001'
+    { cat file && echo 'allow_user: "clark" allow_group: "office"'; } >misspelt
+    ends 0 check misspelt
+    says "no user 'clark'"
+
+    rm -r disk/c
+    start --servers 1
+    client put key precious
+    cp disk/c/cluster.textproto plain
     for field in 'allow_user: "clerk"' 'allow_user: "61003"' 'allow_group: "office"' 'allow_group: "61003"'; do
-        { cat plain && echo "$field"; } >disk/c/1.textproto
+        { cat plain && echo "$field"; } >disk/c/cluster.textproto
         ends 0 cluster reload --dir disk/c
         eventually answers 200 clerk 127.0.0.1:7101/v1/kv/key
         first_line clerk 127.0.0.1 7001
         says WAVETANK
         answers 403 guest 127.0.0.1:7101/v1/kv/key || fail "$field admits others"
-        cat plain >disk/c/1.textproto
+        cat plain >disk/c/cluster.textproto
         ends 0 cluster reload --dir disk/c
         eventually answers 403 clerk 127.0.0.1:7101/v1/kv/key
     done
