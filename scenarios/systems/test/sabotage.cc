@@ -116,7 +116,7 @@ Setup scenario_for(const SimulationEngine& engine) {
     std::string text = R"(story: "s" duration: "3s"
         step { at: "1500ms" crash { target { all: true } restart_after: "10ms" } }
         liveness { caught_up_within: "3s" }
-        clients { value_bytes: 200 operation_timeout: "1s" think { constant: "100ms" } )";
+        clients { value_bytes: 200 operation_timeout: "1s" patient: false think { constant: "100ms" } )";
     if (can.uses_our_machine) text += R"(keep_alive: "50ms" )";
     text += can.applications ? R"(watches: "50%" })" : "}";
     if (can.backups) {
