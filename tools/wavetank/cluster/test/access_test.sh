@@ -58,9 +58,6 @@ users() {
     ends 0 cluster stop --dir disk/c
     program=./copy ends 1 cluster start --dir disk/c
     says 'runs as user 61001'
-    { cat file && echo 'allow_user: "clark" allow_group: "office"'; } >misspelt
-    ends 0 check misspelt
-    says "no user 'clark'"
 
     rm -r disk/c
     start --servers 1
@@ -70,8 +67,7 @@ users() {
         { cat plain && echo "$field"; } >disk/c/cluster.textproto
         ends 0 cluster reload --dir disk/c
         eventually answers 200 clerk 127.0.0.1:7101/v1/kv/key
-        first_line clerk 127.0.0.1 7001
-        says WAVETANK
+        program=./clerk ends 0 client --cluster file --timeout 60s get key
         answers 403 guest 127.0.0.1:7101/v1/kv/key || fail "$field admits others"
         cat plain >disk/c/cluster.textproto
         ends 0 cluster reload --dir disk/c

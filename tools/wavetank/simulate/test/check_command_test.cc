@@ -43,6 +43,8 @@ TEST(CheckCommand, ChecksScenariosAndClusterFilesTogether) {
     EXPECT_EQ(check_folder_with({scenario, cluster}, {"--quiet"}), "0 ");
     EXPECT_THAT(check_folder_with({scenario + " servrs: 3", cluster + " tsl: 'a'"}, {"--quiet"}),
                 AllOf(StartsWith("64 "), HasSubstr("\"servers\"?"), HasSubstr("\"tls\"?")));
+    EXPECT_THAT(check_folder_with({cluster + " allow_user: 'no one' allow_group: 'root'"}),
+                AllOf(HasSubstr("no user 'no one'"), testing::Not(HasSubstr("no group"))));
     EXPECT_THAT(check_folder_with({cluster}, {"--set", "servers=3"}), StartsWith("64 "));
     EXPECT_THAT(check_folder_with({"table { payload_bytes: 4 }"}),
                 AllOf(StartsWith("64 "), HasSubstr("no command 'bench'")));
