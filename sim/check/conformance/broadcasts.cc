@@ -66,6 +66,14 @@ void BroadcastOracle::take_read(const ServerStep& step, Leader& leader, bool by_
 
 void BroadcastOracle::judge_messages(const ServerStep& step, Leader& leader) {
     const ServerId own = step.server.id;
+    // A round with a heartbeat shows whether the answers of such a peer are recent.
+    const auto has_peer_behind = [&] {
+        if (!step.leads_on) return false;
+        return std::ranges::any_of(shadow_.configuration_of(step.server).all(), [&](ServerId id) {
+            return id != own && shadow_.find_server(id) != nullptr &&
+                   leaders_.match_of(step.server, id) < step.server.memory.log.last_index();
+        });
+    };
     bool begins_round = false;
     ServerId served;  // by the last AppendEntries
     for (const Send& send : step.now.output->sends) {
@@ -73,7 +81,7 @@ void BroadcastOracle::judge_messages(const ServerStep& step, Leader& leader) {
         if (append == nullptr) continue;
         if (append->round > std::exchange(leader.round, append->round)) {
             begins_round = true;
-            if (!leader.may_begin_round) {
+            if (!leader.may_begin_round && !(leader.may_broadcast && has_peer_behind())) {
                 findings_.report(
                     kBroadcasts,
                     "server {}, leader of term {}, begins ReadIndex round {}, although "

@@ -18,7 +18,9 @@ bool LeaderOracle::take_vote(const ServerStep& step, Leader& leader,
     Peer& peer = leader.peers[from->position];
     if (reply.epoch != peer.epoch) return false;
     if (!contains(shadow_.tree[leader.configuration].configuration.all(), from->id)) return false;
-    peer.heard = step.server.memory.local_time;
+    const Instant now = step.server.memory.local_time;
+    if (now - peer.heard >= step.server.options.election_timeout_max) peer.kept_up = now;
+    peer.heard = now;
     if (reply.no_vote != 0 && reply.no_vote == peer.no_vote) return peer.votes;  // an old answer
     if (!peer.votes && reply.no_vote == 0 && peer.match > step.before.commit) leader.news = true;
     peer.votes = reply.no_vote == 0;

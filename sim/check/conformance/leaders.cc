@@ -49,16 +49,28 @@ bool is_young(const ServerStep& step, LogIndex index) {
            age_of(step, index) < step.server.options.election_timeout_max;
 }
 
+Duration at_least_usual(Duration patience, const Options& options) {
+    return std::max(patience, options.election_timeout_max * kTimeoutsPerMessage);
+}
+
+// An acknowledgement of new entries is useless if it is both late and small.
+bool is_useful_news(const ServerStep& step, LogIndex before, LogIndex match, Duration age_max) {
+    if (!step.now.log->in_memory(match.next()) || age_of(step, match.next()) < age_max) return true;
+    const uint64_t size = step.now.log->entry_at(match.next()).payload.size();
+    return (match.value() - before.value()) * size >= 512;
+}
+
 }  // namespace
 
 Instant LeaderOracle::majority_answered(const ServerShadow& server, const Leader& leader) const {
     const Configuration& members = shadow_.configuration_of(server);
     const bool one_of_two = members.two_voters() && votes_in(members, server.id);
+    const Duration limit = at_least_usual(patience_[server].limit, server.options);
     return reached_by_majority(members, server.memory.local_time, [&](ServerId id) {
         if (id == server.id) return server.memory.local_time;
         const Peer& known = peer(leader, id);
         return known.votes || one_of_two
-                   ? known.heard
+                   ? std::min(known.heard, known.kept_up + limit)
                    : server.memory.local_time - server.options.election_timeout_min;
     });
 }
@@ -210,15 +222,27 @@ inline void LeaderOracle::take_answer(const ServerStep& step, Leader& leader,
     if (!contains(shadow_.tree[leader.configuration].configuration.all(), from->id)) return;
     Peer& peer = leader.peers[from->position];
     if (!answer.only_term && answer.epoch != peer.epoch) return;
+    const Options& options = step.server.options;
+    const bool is_back = step.server.memory.local_time - peer.heard >= options.election_timeout_max;
     peer.heard = step.server.memory.local_time;
     const auto* entries = step.received<AppendEntriesReply>();
-    if (answer.only_term || entries == nullptr ||
-        (entries->success &&
-         (answer.match == leader.last || is_young(step, answer.match.next())))) {
-        peer.kept_up = peer.heard;
-    }
+    if (is_back || answer.only_term || entries == nullptr || !peer.votes) peer.kept_up = peer.heard;
     if (answer.only_term) return;
-    if (peer.votes) peer.round = std::max(peer.round, answer.round);
+    const bool confirms = peer.votes && answer.round > peer.round;
+    if (confirms) peer.round = answer.round;
+    const auto& sent = step.server.memory.round_sent;
+    const uint64_t newest = sent.term == leader.term ? sent.round : 0;
+    const Duration limit = at_least_usual(patience_[step.server].limit, options);
+    const uint64_t open_max =
+        16 + static_cast<uint64_t>(limit.nanos / options.heartbeat_interval.nanos);
+    const bool has_all = entries != nullptr && entries->success &&
+                         (answer.match == leader.last || is_young(step, answer.match.next()));
+    if (answer.round == newest && (confirms || has_all)) {
+        peer.kept_up = peer.heard;
+    } else if (confirms && (answer.round + open_max >= newest ||
+                            is_confirmed(step.server, newest - open_max))) {
+        peer.kept_up = std::min(peer.heard, peer.kept_up + limit / 4);
+    }
     if (answer.match > peer.match && step.leads_on) {
         findings_.report(kLeaderWork,
                          "server {}, leader of term {}, hears that server {} has its log up to "
@@ -384,7 +408,7 @@ void LeaderOracle::judge_quorum(const ServerStep& step, const Leader& leader) {
     const auto hears = [&](const ServerShadow& voter) {
         const Peer& known = leader.peers[voter.position];
         return voter.id == server.id ||
-               (known.votes && now - known.heard < server.options.election_timeout_min);
+               (known.votes && now - known.kept_up < server.options.election_timeout_min);
     };
     if (shadow_.majority(shadow_.configuration_of(server), hears)) return;
     const Duration silence = now - majority_heard(server);
@@ -410,8 +434,7 @@ void LeaderOracle::judge_end(const ServerStep& step, const Leader& leader) {
                              server.id, leader.term, rounded(silence), rounded(patience));
         }
         Patience& learned = patience_[server];
-        const Duration limit =
-            std::max(learned.limit, server.options.election_timeout_max * kTimeoutsPerMessage);
+        const Duration limit = at_least_usual(learned.limit, server.options);
         const auto is_out_of_time = [&](ServerId id) {
             return peer(leader, id).heard - peer(leader, id).kept_up >= limit;
         };
@@ -484,10 +507,7 @@ void LeaderOracle::take_rejection(const ServerStep& step, Leader& leader,
 }
 
 void LeaderOracle::take_part(const ServerStep& step, Leader& leader) {
-    Peer& peer = leader.peers[shadow_.server(step.part_from()).position];
-    const Instant now = step.server.memory.local_time;
-    const Duration least = step.server.options.election_timeout_max * kTimeoutsPerMessage;
-    if (peer.heard - peer.kept_up < std::max(patience_[step.server].limit, least)) peer.heard = now;
+    leader.peers[shadow_.server(step.part_from()).position].heard = step.server.memory.local_time;
 }
 
 void LeaderOracle::follow_patience(const ServerStep& step) {
@@ -521,6 +541,10 @@ inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
             leader.news = match->index > step.before.commit;
             peer.answers = 0;
             peer.goes_back = false;
+            const Duration limit =
+                at_least_usual(patience_[step.server].limit, step.server.options);
+            if (is_useful_news(step, peer.match, match->index, limit * 4))
+                peer.kept_up = step.server.memory.local_time;
         }
         peer.match = match->index;
     }
