@@ -26,6 +26,15 @@ bool have_found_leader(const Setup& setup, const Clients& clients) {
            2 * (uint64_t{workload.clients} * workload.lanes + workload.readers);
 }
 
+// True if the clients are stopped, or have sent half of their operations.
+bool is_load_ending(const WorkloadSetup& workload, const Clients& clients) {
+    const Clients::Counts& counts = clients.counts();
+    const uint64_t sent = counts.ok + counts.fail + counts.info + counts.open;
+    const uint64_t lanes = uint64_t{workload.clients} * workload.lanes + workload.readers;
+    return !clients.running() || (workload.operations_max > 0 && lanes > 0 &&
+                                  sent * 2 / lanes >= workload.operations_max);
+}
+
 }  // namespace
 
 Meter::Meter(const Setup& setup, const World& world, Clients& clients, bool takes_all)
@@ -99,7 +108,17 @@ void Meter::look() {
     }
     looks_ = takes_all_ || !is_warm_;
     if (!began_) return;
-    if (!is_warm_ && have_found_leader(setup_, clients_)) {
+    // With a rate, operations have become due while there was no leader, unless a warm-up has
+    // dropped them. The measured time begins anew when they are done, if the load goes on.
+    const bool began_late = setup_.workload.rate > 0 && answers_at_begin_ == 0;
+    if (began_late && is_load_ending(setup_.workload, clients_)) is_warm_ = true;
+    const auto has_caught_up = [this] {
+        return clients_.counts().ok > 0 && clients_.backlog() == Duration{} &&
+               std::ranges::none_of(open_, [this](const std::optional<OpenOperation>& operation) {
+                   return operation && operation->due < *began_;
+               });
+    };
+    if (!is_warm_ && (began_late ? has_caught_up() : have_found_leader(setup_, clients_))) {
         is_warm_ = true;
         if (was_calm()) begin();
     }
@@ -258,7 +277,11 @@ void Meter::stop(const Step* cut_short) {
     if (time == Duration{}) return;
     if (busy_.nanos > 0) {
         const uint64_t answers = clients_.counts().ok - answers_at_begin_;
-        values_["throughput"].record(millionths(answers, busy_.nanos, nanos_of(seconds(1))));
+        // Answers beyond the rate are for operations that were due before the measured time.
+        const uint64_t offered =
+            setup_.workload.rate > 0 ? setup_.workload.rate * kMillion : UINT64_MAX;
+        values_["throughput"].record(
+            std::min(offered, millionths(answers, busy_.nanos, nanos_of(seconds(1)))));
     }
     if (setup_.workload.rate > 0) record_backlog(clients_.backlog());
     if (setup_.system.can().shows_state) record_costs();

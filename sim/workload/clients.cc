@@ -115,7 +115,18 @@ void Client::check_connection(ServerId server) {
     on_reply({ClientId(position_ + 1), request_, ReplyStatus::Unknown});
 }
 
+// A counted run may be over within a random pause, so its clients would hardly work at the same
+// time. Until the first answer they retry together, as `wavetank bench` starts them. They repeat
+// their try soon if it has met the end of an election.
 Duration Client::backoff(uint64_t) {
+    const WorkloadSetup& setup = owner_.setup_;
+    if (setup.operations_max > 0 && setup.rate == 0 && owner_.counts_.ok == 0 &&
+        Clients::first_watcher(setup) > 1) {
+        const Duration period = owner_.world_.node(0).options().heartbeat_interval;
+        const Duration phase{now().nanos % period.nanos};
+        const bool is_close = owner_.world_.counts().elections_won > 0 && phase < period / 5;
+        return is_close ? std::max(period / 50, kBackoffMin) : period - phase;
+    }
     const Duration drawn = owner_.backoff_.sample(
         owner_.world_.chance().draw(ChanceKind::ClientBackoff, position_, backoff_ordinal_++));
     return std::max(drawn, kBackoffMin);

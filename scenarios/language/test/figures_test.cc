@@ -191,6 +191,30 @@ TEST(Figures, AShortBurstDoesNotPayForTheFirstElection) {
     }
 }
 
+double first_figure(const std::string& text, uint64_t seed, const std::string& name) {
+    FigureValues values;
+    run_simulation(setup_of_text(text), seed, {.figures = &values});
+    return static_cast<double>(values.at(name).mean()) / 1e6;
+}
+
+TEST(Figures, LeaveOutTheBacklogOfTheFirstElection) {
+    const std::string load = R"(clients { count: 8 rate: 1000 } step { at: "1s" wait {} })";
+    for (uint64_t seed = 1; seed <= 3; ++seed) {
+        EXPECT_NEAR(first_figure(load, seed, "throughput"), 1000, 10) << seed;
+        EXPECT_LT(first_figure(load, seed, "write_p99"), 4) << seed;
+    }
+}
+
+TEST(Figures, ClientsOfACountedRunBeginTogether) {
+    const std::string load = R"(step { at: "1s" wait {} }
+        clients { count: 64 operations_max: 10 mix { put: 1 } think { constant: "0s" } })";
+    for (uint64_t seed = 1; seed <= 3; ++seed) {
+        const double at_once =
+            first_figure(load, seed, "throughput") * first_figure(load, seed, "write_p50") / 1000;
+        EXPECT_GT(at_once, 64 * 0.7) << seed;
+    }
+}
+
 TEST(Figures, MistakesInFiles) {
     const std::pair<const char*, const char*> cases[] = {
         {R"(step { measure { name: "a" } })", "no step before has this mark"},
