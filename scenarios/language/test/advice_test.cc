@@ -10,7 +10,6 @@
 namespace wavetank {
 namespace {
 
-using testing::EndsWith;
 using testing::HasSubstr;
 
 TEST(Advice, PiecesOfASnapshotAreSentTogether) {
