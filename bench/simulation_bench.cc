@@ -27,7 +27,7 @@ void run(benchmark::State& state, const BenchCluster& cluster) {
         const Spent spent = run_watch.spent();
         const Stopwatch judge_watch;
         const RunRecord record = simulation.finish();
-        CHECK(record.verdict != Verdict::Fail);
+        CHECK(record.verdict() != Verdict::Fail);
         judging += judge_watch.spent();
         state.SetIterationTime(spent.wall);
         running += spent;

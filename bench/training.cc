@@ -12,7 +12,7 @@ int main() {
     for (uint64_t seed = kFirst; seed < kFirst + kSeeds; ++seed) {
         const wavetank::RunRecord record =
             wavetank::run_simulation(wavetank::draw_swarm(seed), seed);
-        if (record.verdict == wavetank::Verdict::Pass) continue;
+        if (record.verdict() == wavetank::Verdict::Pass) continue;
         std::fprintf(stderr, "swarm seed %llu does not pass\n",
                      static_cast<unsigned long long>(seed));
         return 1;

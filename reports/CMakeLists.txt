@@ -5,7 +5,7 @@ add_subdirectory(throughput)
 
 wavetank_layer(NAME reports
     SOURCES causes.cc checks.cc evidence_text.cc facts.cc known_failures.cc limits.cc narration.cc packed_runs.cc
-            recorded_session.cc scenario_notes.cc
+            recorded_session.cc tally.cc unmet_in_runs.cc
             reproduction.cc result.cc seed_set.cc session.cc steps.cc summary.cc ci/junit.cc ci/overview.cc
             ci/overview_page.cc stored/event_digests.cc stored/evidence_format.cc
             stored/failure_folder.cc stored/json_list.cc

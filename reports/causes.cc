@@ -25,7 +25,7 @@ uint64_t run_length(const RunRecord& record) {
 
 const Finding* main_finding(const RunRecord& record) {
     for (const Finding& finding : record.findings) {
-        if (finding.verdict == record.verdict && !is_known(finding)) return &finding;
+        if (finding.verdict() == record.verdict() && !is_known(finding)) return &finding;
     }
     return nullptr;
 }
@@ -58,10 +58,10 @@ std::vector<Cause> causes_of(const Session& session) {
     std::map<std::pair<Verdict, std::string>, Cause> by_key;
     for (const RunEntry& entry : session.runs) {
         const RunRecord& record = entry.record;
-        if (record.verdict == Verdict::Pass) continue;
+        if (record.verdict() == Verdict::Pass) continue;
         const Finding* finding = main_finding(record);
-        Cause& cause = by_key[{record.verdict, cause_key(record)}];
-        cause.verdict = record.verdict;
+        Cause& cause = by_key[{record.verdict(), cause_key(record)}];
+        cause.verdict = record.verdict();
         cause.oracle = finding != nullptr ? finding->oracle : "no finding";
         cause.runs.push_back(&entry);
     }

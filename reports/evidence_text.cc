@@ -200,7 +200,7 @@ SessionEvidence evidence_of(const Session& session) {
     SessionEvidence all;
     for_each_run(session, [&](const RunEntry& entry) {
         const RunRecord& record = entry.record;
-        if (record.evidence && record.verdict == Verdict::Pass)
+        if (record.evidence && record.verdict() == Verdict::Pass)
             all[{record.scenario, entry.file}].add(*record.evidence);
     });
     return all;

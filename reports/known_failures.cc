@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
 #include <tuple>
 
 #include "core/base/text.h"
@@ -27,29 +26,13 @@ const Finding* first_known(const RunRecord& record) {
 }
 
 bool follows_known(const RunRecord& record) {
-    const Finding* failure = record.verdict == Verdict::Fail ? main_finding(record) : nullptr;
+    const Finding* failure = record.verdict() == Verdict::Fail ? main_finding(record) : nullptr;
     if (failure == nullptr) return false;
     const Finding* death = death_in(record);
     return std::ranges::any_of(record.findings, [&](const Finding& finding) {
         const bool is_earlier = failure == death || finding.event <= failure->event;
         return is_known(finding) && &finding != death && is_earlier;
     });
-}
-
-void accept_known_death(std::span<const KnownFailure> known, RunRecord* record) {
-    if (known.empty() || has_digest(*record)) return;
-    const Finding* death = death_in(*record);
-    VerdictCounts counts;
-    for (Finding& finding : record->findings) {
-        const auto covers = [&](const KnownFailure& each) {
-            return each.covers(finding.oracle, finding.message);
-        };
-        if (&finding == death && std::ranges::any_of(known, covers))
-            finding.verdict = Verdict::Pass;
-        add(counts, finding.verdict);
-    }
-    record->verdict = verdict_of(counts);
-    std::stable_partition(record->findings.begin(), record->findings.end(), std::not_fn(is_known));
 }
 
 std::string words_of(const KnownFailure& failure) {
@@ -73,7 +56,7 @@ bool KnownFailures::covers(const std::string& file, std::string_view oracle,
 void KnownFailures::count(const RunEntry& entry) {
     if (declared_.empty()) return;
     const RunRecord& record = entry.record;
-    const bool has_passed = record.verdict == Verdict::Pass;
+    const bool has_passed = record.verdict() == Verdict::Pass;
     if (has_passed) ++passed_by_file_[""];
     if (has_passed && !entry.file.empty()) ++passed_by_file_[entry.file];
     if (first_known(record) == nullptr) return;
@@ -103,19 +86,11 @@ void KnownFailures::count_limit(const std::string& file, std::string_view messag
     }
 }
 
-void KnownFailures::skip_limit(const std::string& file) {
-    for (Declared& each : declared_) {
-        if ((each.file.empty() || each.file == file) && each.failure.rule == kLimitRule)
-            each.may_be_skipped = true;
-    }
-}
-
 std::vector<std::string> KnownFailures::gone() const {
     std::vector<std::string> sentences;
     for (const Declared& each : declared_) {
         const auto passed = passed_by_file_.find(each.file);
-        if (when_gone_ == WhenGone::Silent || each.runs > 0 || each.may_be_skipped ||
-            passed == passed_by_file_.end())
+        if (when_gone_ == WhenGone::Silent || each.runs > 0 || passed == passed_by_file_.end())
             continue;
         sentences.push_back(printable(
             fmt::format("{}{} did not occur in {} that passed; if it is fixed, remove it",

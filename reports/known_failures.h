@@ -15,15 +15,12 @@
 namespace wavetank {
 
 inline bool is_known(const Finding& finding) {
-    return finding.verdict == Verdict::Pass;
+    return finding.kind == Finding::Kind::Known;
 }
 // The first known failure of a run; null if it has none.
 const Finding* first_known(const RunRecord& record);
 // True if the run failed after a known failure, so that it may be a consequence.
 bool follows_known(const RunRecord& record);
-
-// A run cannot judge its own crash or hang. This does it, and sets the verdict.
-void accept_known_death(std::span<const KnownFailure> known, RunRecord* record);
 
 // As --known-failure takes it: "crash: Assertion".
 std::string words_of(const KnownFailure& failure);
@@ -42,7 +39,6 @@ class KnownFailures {
         std::string file;   // that declares it; empty: an option, which holds for all runs
         uint64_t runs = 0;  // in which it occurred
         std::map<std::string, Occurrence> by_site = {};
-        bool may_be_skipped = false;  // it is of a limit, and some limit was not checked
     };
 
     // A second declaration of the same rule and message in the same place is ignored.
@@ -54,8 +50,6 @@ class KnownFailures {
     void count(const RunEntry& entry);
     // A limit over many seeds of this file is broken. It counts as one run.
     void count_limit(const std::string& file, std::string_view message);
-    // A limit of this file was not checked, so its known failure is not gone.
-    void skip_limit(const std::string& file);
     // The runs that passed with a known failure.
     uint64_t passed() const { return passed_; }
 

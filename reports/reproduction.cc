@@ -144,7 +144,7 @@ std::vector<NextCommand> explaining_commands(const Session& session, const RunEn
             {{"events", "its last events", trace}, shrink, {kAgainLabel, "run it again", again}});
         return out;
     }
-    const bool failed = entry.record.verdict == Verdict::Fail;
+    const bool failed = entry.record.verdict() == Verdict::Fail;
     if (failed && recorded) {
         out.push_back({kPageLabel, "a page with all logs", again + " --html failure.html"});
     } else if (failed) {

@@ -460,18 +460,16 @@ std::string headline_of(const Session& session) {
 std::string result_text(const Session& session, const ResultStyle& style) {
     const std::vector<Cause> causes = causes_of(session);
     const std::size_t width = style.columns - kIndent.size();
-    const bool is_strict =
-        std::ranges::count(session.file_results, FileResult::Kind::Note, &FileResult::kind) > 0;
     const std::size_t remarks_max = causes.empty() ? kRemarkLinesMax : 1;
     const std::string notes =
-        result_lines(session.file_results, style.brief) + session.known.lines() +
-        remark_lines(session, style.brief || is_strict ? SIZE_MAX : remarks_max) + style.notes;
+        result_lines(session.requirements, style.brief) + session.known.lines() +
+        note_lines(session.requirements, style.brief ? SIZE_MAX : remarks_max) + style.notes;
     std::string out = head_text(session, causes, style);
     if (!causes.empty() && !style.brief) return failed_text(session, causes, style, out, notes);
     if (!causes.empty()) {
         out += style.names_files ? failing_files_text(session, causes)
                                  : other_causes_text(session, causes, true);
-    } else if (verdict_with(Verdict::Pass, session.file_results) != Verdict::Pass) {
+    } else if (judge({}, session.requirements, "", {}).verdict != Verdict::Pass) {
         if (!style.brief) out += evidence_of_steps(session, style);
     } else if (verdict_of(session) == Verdict::Fail) {
         out += paragraph("a known failure is gone, and --strict-known does not allow that", width);

@@ -29,7 +29,7 @@ void add_run(Session& session, RunEntry entry) {
     for (const auto& [state, met] : entry.record.pairs) session.pairs[state] |= met;
     entry.record.pairs.clear();
     session.known.count(entry);
-    const bool passed = entry.record.verdict == Verdict::Pass;
+    const bool passed = entry.record.verdict() == Verdict::Pass;
     if (passed) entry.record.sometimes_reached = std::vector<std::string>();
     if (passed && session.runs.size() >= kWholeRunsMax) {
         session.further_runs.add(std::move(entry));
@@ -71,11 +71,10 @@ std::vector<Suite> suites_of(const Session& session) {
         }
         Suite& suite = suites.back();
         ++suite.runs;
-        add(suite.counts, record.verdict);
+        add(suite.counts, record.verdict());
         suite.wall = saturated(Instant() + suite.wall, entry.wall) - Instant();
         suite.events += record.events;
-        if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++suite.known;
-        suite.notes.add(record);
+        if (record.verdict() == Verdict::Pass && first_known(record) != nullptr) ++suite.known;
         suite.missed_targets += record.missed_targets.steps;
         if (record.longest_outage <= suite.longest_outage) return;
         suite.longest_outage = record.longest_outage;
@@ -84,23 +83,9 @@ std::vector<Suite> suites_of(const Session& session) {
     return suites;
 }
 
-void add(VerdictCounts& counts, Verdict verdict) {
-    switch (verdict) {
-        case Verdict::Pass:
-            ++counts.passed;
-            break;
-        case Verdict::Fail:
-            ++counts.failed;
-            break;
-        case Verdict::Unknown:
-            ++counts.unknown;
-            break;
-    }
-}
-
 VerdictCounts count_verdicts(std::span<const RunEntry> runs) {
     VerdictCounts counts;
-    for (const RunEntry& entry : runs) add(counts, entry.record.verdict);
+    for (const RunEntry& entry : runs) add(counts, entry.record.verdict());
     return counts;
 }
 
@@ -110,28 +95,13 @@ VerdictCounts count_verdicts(const Session& session) {
     return counts;
 }
 
-Verdict verdict_of(const VerdictCounts& counts) {
-    if (counts.failed > 0) return Verdict::Fail;
-    if (counts.unknown > 0) return Verdict::Unknown;
-    return Verdict::Pass;
-}
-
-Verdict verdict_with(Verdict of_runs, const std::vector<FileResult>& results) {
-    VerdictCounts counts;
-    add(counts, of_runs);
-    for (const FileResult& result : results) add(counts, result.verdict.value_or(Verdict::Pass));
-    return verdict_of(counts);
-}
-
-Verdict verdict_of(const Session& session) {
-    const Verdict verdict = verdict_with(verdict_of(count_verdicts(session)), session.file_results);
-    if (verdict != Verdict::Pass) return verdict;
-    if (session.interrupted) return Verdict::Unknown;
-    return session.known.fails() ? Verdict::Fail : Verdict::Pass;
+Judgement judgement_of(const Session& session) {
+    return judge(count_verdicts(session), session.requirements,
+                 session.interrupted ? missing_runs(session) : "", session.known);
 }
 
 int exit_code(Verdict verdict) {
-    return verdict == Verdict::Pass ? 0 : verdict == Verdict::Fail ? 1 : 2;
+    return verdict == Verdict::Pass ? 0 : verdict == Verdict::Fail ? 1 : kExitCodeOfUnknown;
 }
 
 std::string missing_runs(const Session& session) {

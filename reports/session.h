@@ -15,11 +15,11 @@
 
 #include "core/base/build_info.h"
 #include "core/base/time.h"
-#include "reports/file_result.h"
 #include "reports/known_failures.h"
 #include "reports/packed_runs.h"
+#include "reports/requirement.h"
 #include "reports/run_entry.h"
-#include "reports/scenario_notes.h"
+#include "reports/tally.h"
 #include "sim/record/run_record.h"
 
 namespace wavetank {
@@ -53,7 +53,7 @@ struct Session {
     // Scenario and seed of the runs that have one; nothing: all of them.
     std::optional<std::set<std::pair<std::string, uint64_t>>> kept_failures;
     KnownFailures known;
-    std::vector<FileResult> file_results;
+    std::vector<Requirement> requirements;
     uint64_t planned = 0;
     // The seeds outside of the range that were run because scenario files name them.
     std::set<uint64_t> extra_seeds;
@@ -81,14 +81,8 @@ std::size_t run_count(const Session& session);
 // In their order. An entry is valid only during its call. Requires complete().
 void for_each_run(const Session& session, const std::function<void(const RunEntry&)>& visit);
 
-struct VerdictCounts {
-    uint64_t passed = 0;
-    uint64_t failed = 0;
-    uint64_t unknown = 0;
-};
 VerdictCounts count_verdicts(std::span<const RunEntry> runs);
 VerdictCounts count_verdicts(const Session& session);
-void add(VerdictCounts& counts, Verdict verdict);
 
 // The sums of the runs with the same scenario and file.
 struct Suite {
@@ -102,19 +96,17 @@ struct Suite {
     Duration longest_outage = {};
     uint64_t seed_of_outage = 0;
     uint64_t known = 0;  // runs that passed with a known failure
-    ScenarioNotes notes = {};
 };
 // In the order of the runs. Requires complete().
 std::vector<Suite> suites_of(const Session& session);
 
-// Fail if a run failed; otherwise Unknown if a run has that verdict, or Pass.
-Verdict verdict_of(const VerdictCounts& counts);
-// The worst of `of_runs` and of these.
-Verdict verdict_with(Verdict of_runs, const std::vector<FileResult>& results);
-// The verdict over all runs and limits. An interrupted session does not pass. See
-// KnownFailures::fails, too.
-Verdict verdict_of(const Session& session);
+// Of all runs and requirements.
+Judgement judgement_of(const Session& session);
+inline Verdict verdict_of(const Session& session) {
+    return judgement_of(session).verdict;
+}
 // The exit code for a verdict: 0 for pass, 1 for fail, 2 for unknown.
+inline constexpr int kExitCodeOfUnknown = 2;
 int exit_code(Verdict verdict);
 // For example "interrupted after 66 of 17400 runs". Empty if all runs were made. In a session with
 // a time limit, only the started runs count as planned.

@@ -34,8 +34,8 @@ std::string finding_text(const Finding& finding) {
     std::string out = fmt::format("  {}{}: {}\n", finding.oracle, where,
                                   lines.empty() ? std::string_view("no message") : lines.front());
     for (std::size_t i = 1; i < lines.size(); ++i) out += fmt::format("    {}\n", lines[i]);
-    if (finding.verdict == Verdict::Fail) {
-        out += fmt::format("    {}\n", words_of_rule(finding.oracle, finding.verdict));
+    if (finding.verdict() == Verdict::Fail) {
+        out += fmt::format("    {}\n", words_of_rule(finding.oracle, finding.verdict()));
     }
     for (const std::string& line : facts_table(finding.facts)) {
         out += fmt::format("    {}\n", line);
@@ -193,7 +193,7 @@ std::string totals(const Session& session, const VerdictCounts& counts) {
 std::string problem_text(const Session& session, const RunEntry& entry) {
     const RunRecord& record = entry.record;
     std::string out = fmt::format(
-        "{} {}{}\n", record.verdict == Verdict::Fail ? "FAILED" : "UNKNOWN", record.scenario,
+        "{} {}{}\n", record.verdict() == Verdict::Fail ? "FAILED" : "UNKNOWN", record.scenario,
         is_recorded(entry) ? "" : fmt::format(" seed {}", record.seed));
     for (const Finding& finding : record.findings) out += finding_text(finding);
     out += indented(story_and_steps(record), "  ");
@@ -206,13 +206,13 @@ std::string run_summary(const Session& session, const RunEntry& entry) {
     std::string out;
     if (has_digest(record))
         out = session.real_runs.empty() ? figures(entry) : figures_of_real_run(entry);
-    if (record.verdict != Verdict::Pass) out += problem_text(session, entry);
-    if (record.verdict == Verdict::Pass && record.evidence) {
+    if (record.verdict() != Verdict::Pass) out += problem_text(session, entry);
+    if (record.verdict() == Verdict::Pass && record.evidence) {
         for (const std::string& line : evidence_lines(evidence_rows(*record.evidence)))
             out += line + "\n";
     }
     for (const std::string& line : checks_in_words(record.checks)) out += line + "\n";
-    out += fmt::format("verdict {}\n", name_of(record.verdict));
+    out += fmt::format("verdict {}\n", name_of(record.verdict()));
     out += fmt::format("digest {}\n", has_digest(record) ? digest_text(record.digest) : "none");
     return out;
 }
@@ -221,7 +221,7 @@ std::string session_summary(const Session& session) {
     const VerdictCounts counts = count_verdicts(session);
     std::string out = scenario_lines(session);
     for (const RunEntry& entry : session.runs) {
-        if (entry.record.verdict != Verdict::Pass) out += problem_text(session, entry);
+        if (entry.record.verdict() != Verdict::Pass) out += problem_text(session, entry);
     }
     for (const std::string& line : checks_in_words(session)) out += line + "\n";
     out += totals(session, counts);

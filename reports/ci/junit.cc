@@ -43,10 +43,10 @@ std::string findings_text(const Session& session, const RunEntry& entry) {
     std::string out;
     for (const Finding& finding : entry.record.findings) {
         out += fmt::format("{} ({}) at {} s, event {}:\n{}", finding.oracle,
-                           is_known(finding) ? "known" : name_of(finding.verdict),
+                           is_known(finding) ? "known" : name_of(finding.verdict()),
                            to_string(finding.at), finding.event, indented(finding.message, "  "));
-        if (finding.verdict == Verdict::Fail) {
-            out += fmt::format("  {}\n", words_of_rule(finding.oracle, finding.verdict));
+        if (finding.verdict() == Verdict::Fail) {
+            out += fmt::format("  {}\n", words_of_rule(finding.oracle, finding.verdict()));
         }
         for (const std::string& line : facts_table(finding.facts)) {
             out += fmt::format("  {}\n", line);
@@ -63,13 +63,13 @@ std::string findings_text(const Session& session, const RunEntry& entry) {
 
 void add_problem(pugi::xml_node testcase, const Session& session, const RunEntry& entry) {
     const RunRecord& record = entry.record;
-    const bool failed = record.verdict == Verdict::Fail;
+    const bool failed = record.verdict() == Verdict::Fail;
     pugi::xml_node problem = testcase.append_child(failed ? "failure" : "error");
     const Finding* first = main_finding(record);
     const std::string message =
         first == nullptr ? "no finding" : first->oracle + ": " + one_line(first->message);
     set(problem, "message", message);
-    set(problem, "type", failed && first != nullptr ? first->oracle : name_of(record.verdict));
+    set(problem, "type", failed && first != nullptr ? first->oracle : name_of(record.verdict()));
     problem.text().set(printable(findings_text(session, entry)).c_str());
 }
 
@@ -81,7 +81,7 @@ void add_testcase(pugi::xml_node suite, const Session& session, const RunEntry& 
     set(testcase, "classname", record.scenario);
     set(testcase, "time", decimal_seconds(entry.wall));
     if (flavor == JunitFlavor::Gitlab && !entry.file.empty()) set(testcase, "file", entry.file);
-    if (record.verdict != Verdict::Pass) {
+    if (record.verdict() != Verdict::Pass) {
         add_problem(testcase, session, entry);
     } else if (const Finding* known = first_known(record)) {
         set(testcase.append_child("skipped"), "message",
@@ -89,7 +89,7 @@ void add_testcase(pugi::xml_node suite, const Session& session, const RunEntry& 
     }
     if (flavor == JunitFlavor::Gitlab) {
         std::string out = fmt::format("verdict {}\ndigest {}\nevents {}\nreproduce: {}\n",
-                                      name_of(record.verdict), digest_text(record.digest),
+                                      name_of(record.verdict()), digest_text(record.digest),
                                       record.events, reproduction_command(session, entry));
         // GitLab makes a link of this.
         const std::string page = page_of_failure(session, record);
@@ -134,65 +134,33 @@ pugi::xml_node add_suite(pugi::xml_node root, const Session& session, const Suit
     add_properties(suite, session, runs);
     suite.append_child("runs");
     pugi::xml_node notes = suite.append_child("system-out");
-    std::vector<std::string> lines = runs.notes.lines();
-    lines.insert(lines.end(), evidence.begin(), evidence.end());
-    if (!lines.empty())
-        notes.text().set(printable(fmt::format("{}\n", fmt::join(lines, "\n"))).c_str());
+    if (!evidence.empty())
+        notes.text().set(printable(fmt::format("{}\n", fmt::join(evidence, "\n"))).c_str());
     suite.append_child("system-err");
     return suite;
 }
 
 // A suite with one test that is no run.
-void add_result(pugi::xml_node root, const Session& session, const FileResult& result,
-                const char* type, JunitFlavor flavor) {
-    Suite runs{.scenario = result.scenario,
-               .file = result.file,
-               .runs = 1,
-               .known = result.verdict ? 0U : 1U};
-    add(runs.counts, result.verdict.value_or(Verdict::Pass));
+void add_requirement(pugi::xml_node root, const Session& session, const Requirement& row,
+                     JunitFlavor flavor) {
+    const bool is_waived = row.state == Requirement::State::Waived;
+    const bool is_broken = row.state == Requirement::State::Broken;
+    Suite runs{.scenario = row.scenario, .file = row.file, .runs = 1, .known = is_waived ? 1U : 0U};
+    add(runs.counts, verdict_of(row.state));
     pugi::xml_node testcase = add_suite(root, session, runs).child("runs");
     testcase.set_name("testcase");
-    set(testcase, "name", result.name);
-    set(testcase, "classname", result.scenario);
+    set(testcase, "name", row.name);
+    set(testcase, "classname", row.scenario);
     set(testcase, "time", "0.000");
-    if (flavor == JunitFlavor::Gitlab && !result.file.empty()) set(testcase, "file", result.file);
-    if (!result.verdict) return set(testcase.append_child("skipped"), "message", result.message);
-    if (result.verdict == Verdict::Pass) return;
-    pugi::xml_node problem =
-        testcase.append_child(result.verdict == Verdict::Fail ? "failure" : "error");
-    set(problem, "message", result.message);
-    set(problem, "type", type);
-    if (!result.command.empty())
-        problem.text().set(
-            printable(result.explanation + "reproduce: " + result.command + "\n").c_str());
-}
-
-void add_file_results(pugi::xml_node root, const Session& session, JunitFlavor flavor) {
-    for (const FileResult& result : session.file_results) {
-        const bool is_limit =
-            result.kind == FileResult::Kind::Limit && result.verdict == Verdict::Fail;
-        add_result(root, session, result, is_limit ? "limit" : outcome_of(result), flavor);
-    }
-}
-
-// The verdict of the whole, if no run has it. So missing runs do not look like a success.
-struct OwnTest {
-    const char* name;
-    Verdict verdict;
-    const char* type;
-    std::string message;
-};
-void add_own_test(pugi::xml_node root, const Session& session, const OwnTest& test) {
-    add_result(root, session,
-               {FileResult::Kind::Runs, "wavetank", "", test.name, test.verdict, test.message},
-               test.type, JunitFlavor::Strict);
-}
-
-void add_if_gone(pugi::xml_node root, const Session& session) {
-    if (!session.known.fails()) return;
-    add_own_test(root, session,
-                 {"known failures occur", Verdict::Fail, "gone",
-                  fmt::to_string(fmt::join(session.known.gone(), "; "))});
+    if (flavor == JunitFlavor::Gitlab && !row.file.empty()) set(testcase, "file", row.file);
+    if (is_waived) return set(testcase.append_child("skipped"), "message", row.message);
+    if (row.state == Requirement::State::Met) return;
+    pugi::xml_node problem = testcase.append_child(is_broken ? "failure" : "error");
+    set(problem, "message", row.message);
+    set(problem, "type",
+        is_broken && row.kind == RequirementKind::Limit ? "limit" : outcome_of(row));
+    if (!row.command.empty())
+        problem.text().set(printable(row.explanation + "reproduce: " + row.command + "\n").c_str());
 }
 
 pugi::xml_node add_root(pugi::xml_document& document) {
@@ -211,8 +179,7 @@ void add_hunted(pugi::xml_node root, const Session& session, const Overview& hun
                                       .file = row.file,
                                       .runs = std::max<uint64_t>(1, row.failed.size()),
                                       .counts = {.failed = row.failed.size()},
-                                      .known = skipped,
-                                      .notes = row.notes});
+                                      .known = skipped});
     const auto add_test = [&](const std::string& name) {
         pugi::xml_node test = suite.insert_child_before("testcase", suite.child("runs"));
         set(test, "name", name);
@@ -264,13 +231,8 @@ void write_junit(std::ostream& out, const Session& session, JunitFlavor flavor) 
         for (const std::string& line : unchecked[suite.scenario]) lines.push_back(line);
         add_suite(root, session, suite, lines);
     }
-    add_file_results(root, session, flavor);
-    if (session.interrupted) {
-        add_own_test(root, session,
-                     {"all runs are made", Verdict::Unknown, "interrupted", missing_runs(session)});
-    } else if (verdict_of(count_verdicts(session)) == Verdict::Pass) {
-        add_if_gone(root, session);
-    }
+    for (const Requirement& row : judgement_of(session).requirements)
+        add_requirement(root, session, row, flavor);
     std::ostringstream saved;
     document.save(saved, "  ", pugi::format_default, pugi::encoding_utf8);
     const std::string frame = saved.str();
@@ -300,12 +262,7 @@ void write_junit(std::ostream& out, const Session& session, const Overview& hunt
     const pugi::xml_node root = add_root(document);
     for (const Overview::ScenarioRow& row : hunt.scenarios)
         add_hunted(root, session, hunt, row, flavor);
-    add_file_results(root, session, flavor);
-    if (hunt.verdict == Verdict::Unknown) {
-        add_own_test(root, session, {"the hunt is judged", hunt.verdict, "unknown", hunt.headline});
-    } else if (hunt.causes.empty()) {
-        add_if_gone(root, session);
-    }
+    for (const Requirement& row : hunt.requirements) add_requirement(root, session, row, flavor);
     document.save(out, "  ", pugi::format_default, pugi::encoding_utf8);
 }
 

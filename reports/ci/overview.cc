@@ -69,7 +69,6 @@ std::vector<Overview::ScenarioRow> scenario_rows(const Session& session) {
         if (left == 0) {
             const Suite& suite = suites[rows.size()];
             rows.push_back({suite.scenario, suite.file, suite.counts, suite.known});
-            rows.back().notes = suite.notes;
             rows.back().evidence = evidence_rows(evidence, suite);
             left = suite.runs;
             of_block = is_calm(suite) ? suite.runs : (suite.runs + blocks - 1) / blocks;
@@ -79,8 +78,8 @@ std::vector<Overview::ScenarioRow> scenario_rows(const Session& session) {
             row.push_back({.first = record.seed});
         Overview::Block& block = row.back();
         block.last = record.seed;
-        add(block.counts, record.verdict);
-        if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++block.known;
+        add(block.counts, record.verdict());
+        if (record.verdict() == Verdict::Pass && first_known(record) != nullptr) ++block.known;
         if (block.page.empty()) block.page = existing_page(session, record);
     });
     return rows;
@@ -99,16 +98,16 @@ std::vector<FailedSeeds> failed_seeds_of(const Session& session) {
     std::map<std::tuple<std::string, std::string, Verdict, std::string, bool>, std::size_t> places;
     for (const RunEntry& entry : session.runs) {
         const RunRecord& record = entry.record;
-        if (record.verdict == Verdict::Pass) continue;
+        if (record.verdict() == Verdict::Pass) continue;
         const std::string cause = cause_key(record);
         const bool follows = follows_known(record);
         const auto [place, is_new] = places.try_emplace(
-            {record.scenario, entry.file, record.verdict, cause, follows}, all.size());
+            {record.scenario, entry.file, record.verdict(), cause, follows}, all.size());
         if (is_new) {
             const Finding* finding = main_finding(record);
             all.push_back({.scenario = record.scenario,
                            .file = entry.file,
-                           .verdict = record.verdict,
+                           .verdict = record.verdict(),
                            .cause = cause,
                            .oracle = finding == nullptr ? "no finding" : finding->oracle,
                            .message = finding == nullptr ? "" : first_line_of(finding->message),
@@ -141,43 +140,43 @@ std::string failure_lines(const std::vector<FailedSeeds>& all, std::size_t lines
     return out + fmt::format("and {} more such lines (--quiet prints all)\n", all.size() - shown);
 }
 
-std::string result_lines(const std::vector<FileResult>& results, bool brief) {
+std::string result_lines(const std::vector<Requirement>& rows, bool brief) {
+    using enum Requirement::State;
     std::string out;
-    for (const FileResult& result : results) {
-        if (result.kind == FileResult::Kind::Note) continue;
-        const bool is_harmless = result.verdict.value_or(Verdict::Pass) == Verdict::Pass;
-        if (is_harmless && (brief || result.kind == FileResult::Kind::LeftOut)) continue;
-        const char* word = !result.verdict                   ? "SKIPPED"
-                           : is_harmless                     ? "PASSED"
-                           : result.verdict == Verdict::Fail ? "FAILED"
-                                                             : "UNKNOWN";
-        out += fmt::format("{} {}: {}\n", word, label_of(result.file, result.scenario),
-                           first_line_of(result.message));
-        out += indented(brief || result.explanation.empty() ? result.command : result.explanation,
-                        "  ");
+    bool has_idle_step = false;
+    for (const Requirement& row : rows) {
+        const bool is_harmless = verdict_of(row.state) == Verdict::Pass;
+        if (row.kind == RequirementKind::Runs) continue;
+        if (is_harmless && (brief || row.kind != RequirementKind::Limit)) continue;
+        const char* word = row.state == Waived   ? "SKIPPED"
+                           : row.state == Met    ? "PASSED"
+                           : row.state == Broken ? "FAILED"
+                                                 : "UNKNOWN";
+        out +=
+            fmt::format("{} {}{} {}\n", word, label_of(row.file, row.scenario),
+                        row.message.starts_with("line ") ? "," : ":", first_line_of(row.message));
+        out += indented(brief || row.explanation.empty() ? row.command : row.explanation, "  ");
+        has_idle_step |= row.kind == RequirementKind::Step;
     }
-    if (std::ranges::count(results, FileResult::Kind::Note, &FileResult::kind) == 0) return out;
-    return out +
-           "--strict-notes allows no note; follow its advice, or write may_be_idle: true if the "
-           "step only waits\n";
+    return has_idle_step
+               ? out + "If a step need not have an effect, write may_be_idle: true in it.\n"
+               : out;
 }
 
-std::string note_lines(const ScenarioNotes& notes, const std::string& label) {
+std::string note_lines(const std::vector<Requirement>& rows, std::size_t lines_max) {
     std::string out;
-    for (const std::string& remark : notes.lines())
-        out += fmt::format("NOTE {}, {}\n", label, first_line_of(remark));
-    return out;
-}
-
-std::string remark_lines(const Session& session, std::size_t lines_max) {
-    std::string out;
-    for (const Suite& suite : suites_of(session))
-        out += note_lines(suite.notes, label_of(suite.file, suite.scenario));
-    const std::vector<std::string_view> lines = lines_of(out);
-    if (lines.size() <= lines_max) return out;
-    return fmt::format("{}\nand {} (--quiet prints all)\n",
-                       fmt::join(std::span(lines).first(lines_max), "\n"),
-                       counted(lines.size() - lines_max, "more note", "more notes"));
+    std::size_t notes = 0;
+    for (const Requirement& row : rows) {
+        const bool is_note = row.state == Requirement::State::Waived &&
+                             row.kind != RequirementKind::File &&
+                             row.kind != RequirementKind::Limit;
+        if (!is_note || ++notes > lines_max) continue;
+        out += fmt::format("NOTE {}, {}\n", label_of(row.file, row.scenario),
+                           first_line_of(row.message));
+    }
+    if (notes <= lines_max) return out;
+    return out + fmt::format("and {} (--quiet prints all)\n",
+                             counted(notes - lines_max, "more note", "more notes"));
 }
 
 void Overview::add(const std::vector<FailedSeeds>& all) {
@@ -204,7 +203,7 @@ Overview overview_of(const Session& session) {
                       .notes = (missing.empty() ? "" : missing + "\n") + session.known.lines(),
                       .origin = origin_of(session),
                       .scenarios = scenario_rows(session),
-                      .file_results = session.file_results};
+                      .requirements = session.requirements};
     for (const Cause& cause : causes) overview.causes.push_back(row_of(session, cause));
     overview.add(failed_seeds_of(session));
     return overview;

@@ -34,12 +34,11 @@ std::vector<FailedSeeds> failed_seeds_of(const Session& session);
 std::string words_of(const FailedSeeds& failed);
 // A line for each of the first `lines_max`, which begins with FAILED or UNKNOWN and the file.
 std::string failure_lines(const std::vector<FailedSeeds>& all, std::size_t lines_max = SIZE_MAX);
-// A line for each, except for skipped files, and then its explanation. `brief`: only those that did
-// not pass, each with its command.
-std::string result_lines(const std::vector<FileResult>& results, bool brief = false);
-// A line "NOTE file, line 7: ..." for each remark of the runs.
-std::string note_lines(const ScenarioNotes& notes, const std::string& label);
-std::string remark_lines(const Session& session, std::size_t lines_max = SIZE_MAX);
+// A line for each that does not pass, and for each limit, and then its explanation. `brief`: only
+// those that do not pass, each with its command.
+std::string result_lines(const std::vector<Requirement>& rows, bool brief = false);
+// A line "NOTE file, line 7: ..." for each that was not done, but is not required.
+std::string note_lines(const std::vector<Requirement>& rows, std::size_t lines_max = SIZE_MAX);
 
 struct Overview {
     struct Link {
@@ -71,17 +70,16 @@ struct Overview {
         uint64_t known = 0;
         std::vector<Block> blocks = {};  // none for a hunt, whose seeds are random
         std::vector<FailedSeeds> failed = {};
-        ScenarioNotes notes = {};
         std::vector<EvidenceRow> evidence = {};
     };
 
-    Verdict verdict = Verdict::Pass;
+    Verdict verdict = Verdict::Unknown;
     std::string headline;
     std::string notes;   // lines
     std::string origin;  // build, host and time
     std::vector<CauseRow> causes = {};
     std::vector<ScenarioRow> scenarios = {};
-    std::vector<FileResult> file_results = {};
+    std::vector<Requirement> requirements = {};
 
     // Adds each to the row of its scenario, which is added if it is missing.
     void add(const std::vector<FailedSeeds>& all);

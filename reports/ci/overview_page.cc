@@ -50,6 +50,16 @@ td,th{padding:3px 8px 3px 0;vertical-align:top}tbody{border-top:1px solid #8884}
 i{display:inline-block;width:10px;height:10px;margin:0 4px 0 10px}
 )";
 
+constexpr const char* kLimitsTitle = "Limits over all seeds";
+constexpr const char* kUnmetTitle = "Asked for, and not shown";
+constexpr const char* kLeftOutTitle = "Left out";
+
+std::string_view title_of(const Requirement& row) {
+    if (row.kind == RequirementKind::Runs) return "";  // the headline says it
+    if (row.kind == RequirementKind::Limit) return kLimitsTitle;
+    return row.kind == RequirementKind::File ? kLeftOutTitle : kUnmetTitle;
+}
+
 const char* colour_of(const VerdictCounts& counts, uint64_t known) {
     const Verdict verdict = verdict_of(counts);
     return verdict == Verdict::Pass && known > 0 ? "known" : name_of(verdict);
@@ -87,9 +97,7 @@ class OverviewPage {
         add(body, "p", overview_.origin, "minor");
         if (!overview_.causes.empty()) add(body, "h2", "Causes");
         for (const Overview::CauseRow& cause : overview_.causes) add_cause(body, cause);
-        add_results(body, FileResult::Kind::Limit, "Limits over all seeds");
-        add_results(body, FileResult::Kind::LeftOut, "Left out");
-        add_results(body, FileResult::Kind::Note, "Notes that --strict-notes does not allow");
+        for (const char* part : {kLimitsTitle, kUnmetTitle, kLeftOutTitle}) add_results(body, part);
         add_scenarios(body);
         page.save(
             out, "",
@@ -149,11 +157,10 @@ class OverviewPage {
         for (const Overview::Link& page : cause.pages) link(add(pages, "a", page.words), page.path);
     }
 
-    void add_results(pugi::xml_node body, FileResult::Kind kind, const char* title) const {
-        if (std::ranges::count(overview_.file_results, kind, &FileResult::kind) > 0)
-            add(body, "h2", title);
-        for (const FileResult& result : overview_.file_results) {
-            if (result.kind != kind) continue;
+    void add_results(pugi::xml_node body, const std::string& title) const {
+        if (std::ranges::count(overview_.requirements, title, title_of) > 0) add(body, "h2", title);
+        for (const Requirement& result : overview_.requirements) {
+            if (title_of(result) != title) continue;
             const pugi::xml_node section = add(body, "section");
             const pugi::xml_node line = add(section, "p");
             add(line, "b", outcome_of(result), outcome_of(result));
@@ -207,8 +214,6 @@ class OverviewPage {
                                                  .c_str();
             if (!block.page.empty()) link(mark, block.page);
         }
-        for (const std::string& remark : row.notes.lines())
-            add(cell, "p", "Note: " + remark, "minor");
         if (!row.evidence.empty()) {
             pugi::xml_node whole = add(add(lines, "tr"), "td");
             whole.append_attribute("colspan") = 3;

@@ -48,12 +48,12 @@ std::string problem_words(const MeasuredCell& cell, const MeasuredCell::Problem&
 
 std::vector<std::string> remarks_on_scenario(const MeasuredCell& cell) {
     std::vector<std::string> remarks = cell.warnings;
-    for (std::string& remark : cell.notes.lines()) remarks.push_back(std::move(remark));
+    for (const Requirement& row : cell.requirements) remarks.push_back(row.message);
     remarks.insert(remarks.end(), cell.gaps.begin(), cell.gaps.end());
     if (cell.with_known_failure > 0)
         remarks.push_back(counted(cell.with_known_failure, "run", "runs") + " had a known failure");
     for (const JudgedLimit& limit : judged_limits(cell)) {
-        if (limit.verdict == Verdict::Unknown) remarks.push_back(limit.message);
+        if (limit.verdict() == Verdict::Unknown) remarks.push_back(limit.message);
     }
     return remarks;
 }
@@ -81,36 +81,40 @@ std::vector<JudgedLimit> judged_limits(const MeasuredCell& cell) {
     return judged;
 }
 
-std::vector<FileResult> results_of(const Measured& measured) {
-    std::vector<FileResult> results;
+std::vector<Requirement> results_of(const Measured& measured) {
+    std::vector<Requirement> results;
     for (const MeasuredCell& cell : measured.cells) {
         const std::string own = name_of(measured, cell);
         const std::string name = measured.title + (own.empty() ? "" : ", " + own);
-        FileResult runs{FileResult::Kind::Runs,
-                        name,
-                        cell.file,
-                        "runs",
-                        verdict_of(cell.verdicts),
-                        fmt::to_string(fmt::join(remarks_of(measured, cell), "; "))};
         // With only one figure, the measured time was zero.
         const bool lacks_figures =
             runs_with(cell, "measured_time") < cell.planned || cell.values.size() <= 1;
-        if (runs.verdict == Verdict::Pass && lacks_figures) runs.verdict = Verdict::Unknown;
-        if (runs.verdict == Verdict::Pass && cell.with_known_failure > 0) runs.verdict.reset();
+        using enum Requirement::State;
+        Requirement runs{RequirementKind::Runs,
+                         name,
+                         cell.file,
+                         "runs",
+                         cell.verdicts.failed > 0                     ? Broken
+                         : cell.verdicts.unknown > 0 || lacks_figures ? Open
+                         : cell.with_known_failure > 0                ? Waived
+                                                                      : Met,
+                         fmt::to_string(fmt::join(remarks_of(measured, cell), "; "))};
         if (cell.problem)
             runs.command = fmt::format("{} run {} --seed {}", shell_quoted(measured.program),
                                        cell.selection, cell.problem->seed);
         results.push_back(std::move(runs));
         for (const JudgedLimit& limit : judged_limits(cell))
             results.push_back(result_of(limit, name, cell.file));
-        if (measured.strict_notes) cell.notes.make_unknown(name, cell.file, &results);
+        for (Requirement row : cell.requirements) {
+            row.scenario = name;
+            results.push_back(std::move(row));
+        }
     }
     return results;
 }
 
 Verdict verdict_of(const Measured& measured) {
-    const Verdict verdict = verdict_with(Verdict::Pass, results_of(measured));
-    return verdict == Verdict::Pass && measured.known.fails() ? Verdict::Fail : verdict;
+    return judge({}, results_of(measured), "", measured.known).verdict;
 }
 
 std::vector<std::string> remarks_of(const Measured& measured, const MeasuredCell& cell) {

@@ -32,8 +32,8 @@ struct MeasuredCell {
     uint64_t made_again = 0;    // those of them whose figures are of a second run, without oracles
     FigureValues values;
     uint64_t with_known_failure = 0;
-    ScenarioNotes notes;
-    std::set<std::string> gaps;  // see RunRecord::figures_gap
+    std::vector<Requirement> requirements;  // besides its runs and limits
+    std::set<std::string> gaps;             // see RunRecord::figures_gap
 
     // Of the runs that did not pass, a failed one if there is any, with the lowest seed.
     struct Problem {
@@ -57,7 +57,6 @@ struct Measured {
     std::vector<std::string> dimensions;  // "scenario", "variant", paths of settings, "system"
     std::vector<FigureChoice> figures;    // those to show
     bool in_detail = false;               // every figure with all its statistics
-    bool strict_notes = false;            // a note makes the verdict Unknown
     std::vector<MeasuredCell> cells;
     StepFigures of_steps = {};  // of all cells
     KnownFailures known = {};
@@ -68,8 +67,8 @@ struct Measured {
 // A limit is Unknown if it is not broken, but values of some runs are missing.
 std::vector<JudgedLimit> judged_limits(const MeasuredCell& cell);
 
-// For JUnit: the runs of each cell as one result, and each of its limits.
-std::vector<FileResult> results_of(const Measured& measured);
+// The runs of each cell as one row, each of its limits, and its other requirements.
+std::vector<Requirement> results_of(const Measured& measured);
 
 // Of all runs and limits.
 Verdict verdict_of(const Measured& measured);

@@ -69,9 +69,9 @@ Json cell_json(const Measured& measured, const MeasuredCell& cell) {
     for (const JudgedLimit& limit : judged_limits(cell)) {
         Json& entry = out["limits"].emplace_back();
         entry["limit"] = printable(limit.text);
-        entry["verdict"] = name_of(limit.verdict);
+        entry["verdict"] = name_of(limit.verdict());
         if (limit.value) entry["value"] = with_six_decimals(in_units(*limit.value));
-        if (limit.is_known) entry["known_failure"] = true;
+        if (limit.is_known()) entry["known_failure"] = true;
     }
     out["figures"] = figures_json(measured, cell);
     return out;

@@ -8,6 +8,7 @@
 
 #include "core/base/text.h"
 #include "core/text/quoting.h"
+#include "reports/ci/overview.h"
 #include "reports/result.h"
 #include "reports/throughput/throughput_page.h"
 #include "reports/throughput/throughput_table.h"
@@ -115,8 +116,8 @@ Table table_of_limits(const Measured& measured) {
             }
             table.groups[0][0].push_back(limit.text);
             table.groups[0][1].push_back(limit.value ? number_text(in_units(*limit.value), 4) : "");
-            table.groups[0][2].emplace_back(limit.is_known ? "known failure"
-                                                           : name_of(limit.verdict));
+            table.groups[0][2].emplace_back(limit.is_known() ? "known failure"
+                                                             : name_of(limit.verdict()));
         }
     }
     return table;
@@ -293,7 +294,7 @@ std::string measured_verdict(const Measured& measured, bool colour) {
         runs = {.passed = runs.passed + cell.verdicts.passed,
                 .failed = runs.failed + cell.verdicts.failed,
                 .unknown = runs.unknown + cell.verdicts.unknown};
-        for (const JudgedLimit& limit : judged_limits(cell)) add(limits, limit.verdict);
+        for (const JudgedLimit& limit : judged_limits(cell)) add(limits, limit.verdict());
         const bool is_worse =
             worst == nullptr || (worst->verdicts.failed == 0 && cell.verdicts.failed > 0);
         if (cell.problem && is_worse) worst = &cell;
@@ -302,13 +303,13 @@ std::string measured_verdict(const Measured& measured, bool colour) {
         measured.known.lines() +
         fmt::format("{}  runs: {}", verdict_word(verdict_of(measured), colour), to_string(runs));
     if (limits.passed + limits.failed + limits.unknown > 0) out += "; limits: " + to_string(limits);
-    const auto has_note = [](const MeasuredCell& cell) { return !cell.notes.lines().empty(); };
-    if (measured.strict_notes && std::ranges::any_of(measured.cells, has_note))
-        out += "; --strict-notes allows no note";
-    if (worst == nullptr || !worst->problem) return out + "\n";
-    return out + fmt::format("\nto see why:\n  {} run {} --seed {}\n",
-                             shell_quoted(measured.program), printable(worst->selection),
-                             worst->problem->seed);
+    std::vector<Requirement> others;
+    for (const MeasuredCell& cell : measured.cells)
+        others.insert(others.end(), cell.requirements.begin(), cell.requirements.end());
+    out += "\n" + result_lines(others, true);
+    if (worst == nullptr || !worst->problem) return out;
+    return out + fmt::format("to see why:\n  {} run {} --seed {}\n", shell_quoted(measured.program),
+                             printable(worst->selection), worst->problem->seed);
 }
 
 }  // namespace wavetank

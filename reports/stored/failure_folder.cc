@@ -30,7 +30,7 @@ std::string failure_folder(const std::string& out_directory, const RunName& run)
 }
 
 bool has_folder(const Session& session, const RunRecord& record) {
-    if (session.failures.empty() || record.verdict == Verdict::Pass) return false;
+    if (session.failures.empty() || record.verdict() == Verdict::Pass) return false;
     return !session.kept_failures ||
            session.kept_failures->contains({record.scenario, record.seed});
 }

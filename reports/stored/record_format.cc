@@ -25,11 +25,17 @@ namespace {
 
 constexpr uint32_t kFormatVersion = 1;
 
-Verdict verdict_from(std::string_view name) {
-    if (name == name_of(Verdict::Pass)) return Verdict::Pass;
-    if (name == name_of(Verdict::Fail)) return Verdict::Fail;
-    // An unknown word may come from a newer version of the program, so the verdict is Unknown.
-    return Verdict::Unknown;
+Finding::Kind kind_from(std::string_view verdict) {
+    if (verdict == "pass") return Finding::Kind::Known;
+    // An unknown word may come from a newer version of the program.
+    return verdict == "fail" ? Finding::Kind::Violation : Finding::Kind::Doubt;
+}
+
+RequirementKind requirement_from(std::string_view name) {
+    auto kind = RequirementKind::Advice;
+    while (kind != RequirementKind::File && name != name_of(kind))
+        kind = static_cast<RequirementKind>(static_cast<int>(kind) - 1);
+    return kind;
 }
 
 double wall_seconds(Duration span) {
@@ -93,8 +99,8 @@ void fill(format::Fact& out, const Fact& fact) {
 
 void fill(format::Finding& out, const Finding& finding) {
     out.set_oracle(printable(finding.oracle));
-    out.set_verdict(name_of(finding.verdict));
-    if (finding.verdict == Verdict::Fail)
+    out.set_verdict(name_of(finding.verdict()));
+    if (finding.verdict() == Verdict::Fail)
         out.set_kind(std::string(stored_name_of(kind_of(finding.oracle))));
     out.set_message(printable(finding.message));
     out.set_at_nanos(finding.at.nanos);
@@ -147,7 +153,7 @@ void fill(format::RunRecord& out, const RunRecord& record) {
     if (record.timeline) fill(*out.mutable_timeline(), *record.timeline);
     out.set_scenario(printable(record.scenario));
     out.set_seed(record.seed);
-    out.set_verdict(name_of(record.verdict));
+    out.set_verdict(name_of(record.verdict()));
     for (const Finding& finding : record.findings) fill(*out.add_findings(), finding);
     for (const Fact& fact : record.story) fill(*out.add_story(), fact);
     for (const Check& check : record.checks) {
@@ -177,13 +183,18 @@ void fill(format::RunRecord& out, const RunRecord& record) {
         out.set_longest_unavailability_nanos(record.longest_unavailability.nanos);
     }
     out.set_longest_outage_nanos(record.longest_outage.nanos);
-    for (const std::string& remark : record.remarks) out.add_remarks(printable(remark));
-    for (const std::string& key : record.remark_keys) out.add_remark_keys(key);
+    for (const Unmet& unmet : record.unmet) {
+        format::Unmet& added = *out.add_unmet();
+        added.set_kind(name_of(unmet.kind));
+        added.set_key(printable(unmet.key));
+        added.set_why(printable(unmet.why));
+        added.set_unsupported(unmet.is_unsupported);
+        out.add_remarks(added.why());
+    }
     out.set_has_account(record.has_account);
     if (record.evidence) {
         for (const CheckEvidence& check : record.evidence->checks) fill(*out.add_evidence(), check);
     }
-    for (const std::string& kind : record.idle_random_faults) out.add_idle_random_faults(kind);
     for (const auto& [name, values] : record.figures) {
         format::Figure& figure = *out.add_figures();
         figure.set_name(name);
@@ -210,7 +221,7 @@ Fact fact_from(const format::Fact& in) {
 
 Finding finding_from(const format::Finding& in) {
     Finding finding{.oracle = in.oracle(),
-                    .verdict = verdict_from(in.verdict()),
+                    .kind = kind_from(in.verdict()),
                     .message = in.message(),
                     .at = Instant{in.at_nanos()},
                     .event = in.event()};
@@ -227,7 +238,6 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
     RunRecord record;
     record.scenario = in.scenario();
     record.seed = in.seed();
-    record.verdict = verdict_from(in.verdict());
     for (const format::Finding& finding : in.findings())
         record.findings.push_back(finding_from(finding));
     for (const format::Fact& fact : in.story()) record.story.push_back(fact_from(fact));
@@ -251,14 +261,14 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
     record.longest_outage = nanoseconds(in.longest_outage_nanos());
     record.has_account = in.has_account();
     record.evidence = evidence_from(in);
-    record.remark_keys = {in.remark_keys().begin(), in.remark_keys().end()};
-    record.remarks = {in.remarks().begin(), in.remarks().end()};
+    for (const format::Unmet& each : in.unmet())
+        record.unmet.push_back(
+            {requirement_from(each.kind()), each.key(), each.why(), each.unsupported()});
     for (const format::Figure& figure : in.figures()) {
         const auto values =
             FigureHistogram::from_words({figure.words().begin(), figure.words().end()});
         if (values.count() > 0) record.figures[figure.name()] = values;
     }
-    record.idle_random_faults = {in.idle_random_faults().begin(), in.idle_random_faults().end()};
     record.figures_gap = in.figures_gap();
     record.missed_targets = {in.missed_targets(), in.first_missed_target()};
     for (const std::string_view line : lines_of(in.pairs())) {
@@ -273,7 +283,7 @@ void fill(format::Run& out, const Session& session, const RunEntry& entry) {
     out.set_file(printable(entry.file));
     fill(*out.mutable_record(), entry.record);
     out.set_wall_seconds(wall_seconds(entry.wall));
-    if (entry.record.verdict != Verdict::Pass) {
+    if (entry.record.verdict() != Verdict::Pass) {
         out.set_reproduce(printable(reproduction_command(session, entry)));
     }
 }
@@ -331,11 +341,12 @@ void fill(format::Session& out, const Session& session) {
         known.set_ends_run(each.failure.ends_run);
         known.set_runs(json_number(each.runs));
     }
-    for (const FileResult& result : session.file_results) {
-        format::FileResult& added = result.kind == FileResult::Kind::LeftOut ? *out.add_left_out()
-                                    : result.kind == FileResult::Kind::Note
+    for (const Requirement& result : session.requirements) {
+        format::FileResult& added = result.kind == RequirementKind::File    ? *out.add_left_out()
+                                    : result.kind == RequirementKind::Limit ? *out.add_limits()
+                                    : result.kind == RequirementKind::Advice
                                         ? *out.add_strict_notes()
-                                        : *out.add_limits();
+                                        : *out.add_unmet();
         added.set_scenario(printable(result.scenario));
         added.set_file(printable(result.file));
         added.set_name(printable(result.name));
@@ -507,7 +518,7 @@ Result<Session> read_json(std::istream& in, bool only_failed,
         Result<RunRecord> record = wrong_run ? *wrong_run : record_from(run.record());
         if (!record.ok()) {
             wrong_run = record.error();
-        } else if (!only_failed || record.value().verdict == Verdict::Fail) {
+        } else if (!only_failed || record.value().verdict() == Verdict::Fail) {
             take({run.file(), "", std::move(record.value()), wall_from(run.wall_seconds())});
         }
     });

@@ -31,7 +31,7 @@ Session failing_session() {
         RunEntry entry =
             run_entry("storm", seed, seed % 3 == 2 && seed < 88 ? Verdict::Fail : Verdict::Pass);
         entry.record.events = seed == 17 ? 40 : 1000;
-        if (entry.record.verdict == Verdict::Fail) {
+        if (entry.record.verdict() == Verdict::Fail) {
             entry.record.findings = {finding("durable quorum", Verdict::Fail,
                                              "server 3 commits another entry than the cluster")};
             entry.record.findings[0].facts = {
@@ -40,7 +40,6 @@ Session failing_session() {
                  553}};
         }
         if (seed == 90 || seed == 91) {
-            entry.record.verdict = Verdict::Fail;
             entry.record.events = 0;
             entry.record.findings = {{.oracle = std::string(kCrashRule),
                                       .message = seed == 90 ? "CHECK failed: a" : "CHECK failed: b",
@@ -132,17 +131,15 @@ TEST(KnownFailure, CoversOnlyItsRuleAndTheFirstLine) {
 }
 
 TEST(KnownFailure, MakesNoFailureOfALimit) {
-    RunRecord record{.verdict = Verdict::Fail};
+    RunRecord record;
     record.findings = {finding("commit rule", Verdict::Pass, ""),
                        finding(std::string(kJudgementRule), Verdict::Unknown, "")};
-    record.findings[1].site = "memory";
-    accept_known_death(std::vector<KnownFailure>{{"commit rule"}}, &record);
-    EXPECT_EQ(record.verdict, Verdict::Unknown);
+    EXPECT_EQ(record.verdict(), Verdict::Unknown);
 }
 
 TEST(Causes, OneOracleCanFindSeveral) {
     const auto key = [](const std::string& message, const std::string& site) {
-        RunRecord record{.verdict = Verdict::Fail};
+        RunRecord record;
         record.findings = {finding("answers", Verdict::Fail, message)};
         record.findings[0].site = site;
         return cause_key(decode_record(encode_record(record)).value());
@@ -153,7 +150,7 @@ TEST(Causes, OneOracleCanFindSeveral) {
 
 TEST(Causes, FailureFoldersOfOneScenarioShareThem) {
     const auto key = [](const std::string& scenario) {
-        RunRecord record{.scenario = scenario, .verdict = Verdict::Fail};
+        RunRecord record{.scenario = scenario};
         record.findings = {finding("timeline", Verdict::Fail, "line 2: waited 1s")};
         return cause_key(record);
     };

@@ -11,24 +11,26 @@
 
 namespace wavetank {
 
+inline Finding finding(const std::string& oracle, Verdict verdict, const std::string& message) {
+    return Finding{.oracle = oracle,
+                   .kind = verdict == Verdict::Fail      ? Finding::Kind::Violation
+                           : verdict == Verdict::Unknown ? Finding::Kind::Doubt
+                                                         : Finding::Kind::Known,
+                   .message = message,
+                   .at = Instant{1'234'567'000},
+                   .event = 553};
+}
+
 inline RunEntry run_entry(const std::string& scenario, uint64_t seed, Verdict verdict) {
     RunEntry entry;
     entry.file = "scenarios/" + scenario + ".textproto";
     entry.record.scenario = scenario;
     entry.record.seed = seed;
-    entry.record.verdict = verdict;
+    if (verdict != Verdict::Pass) entry.record.findings = {finding("answers", verdict, "no")};
     entry.record.digest = 0xabc0 + seed;
     entry.record.events = 100 * seed;
     entry.wall = milliseconds(250);
     return entry;
-}
-
-inline Finding finding(const std::string& oracle, Verdict verdict, const std::string& message) {
-    return Finding{.oracle = oracle,
-                   .verdict = verdict,
-                   .message = message,
-                   .at = Instant{1'234'567'000},
-                   .event = 553};
 }
 
 // The runs are added in a different order, and complete() is called.

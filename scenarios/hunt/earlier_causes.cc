@@ -33,7 +33,7 @@ bool was_corrected(Runner& runner, const KnownCause& known, const Step& step,
     const Setup setup = setup_of(runner.engine(), *scenario, known.seed);
     const auto is_same = [&](const Step& other) { return demands_the_same(step, other); };
     return std::ranges::none_of(setup.timeline, is_same) &&
-           runner.run({runner.engine(), setup, known.seed}).record.verdict == Verdict::Pass;
+           runner.run({runner.engine(), setup, known.seed}).record.verdict() == Verdict::Pass;
 }
 
 }  // namespace
@@ -62,9 +62,9 @@ EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results,
         if (origin.check_determinism) options.time_of_new_process = runner.options().timeout;
         const RunRecord record =
             runner.run({runner.engine(), setup.value(), known.file_seed}, options).record;
-        if (record.verdict == Verdict::Pass) earlier.passing.insert(known.cause);
+        if (record.verdict() == Verdict::Pass) earlier.passing.insert(known.cause);
         const Finding* finding = main_finding(record);
-        if (record.verdict != Verdict::Fail || finding == nullptr) continue;
+        if (record.verdict() != Verdict::Fail || finding == nullptr) continue;
         if (finding->step > 0 &&
             was_corrected(runner, known, setup.value().timeline.at(finding->step - 1), scenarios)) {
             earlier.passing.insert(known.cause);

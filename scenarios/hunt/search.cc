@@ -21,7 +21,7 @@ std::optional<Error> write_page_of(Runner& runner, const KnownCause& known) {
     const Setup& setup = parsed.value();
     const OneRun run{.engine = runner.engine(), .setup = setup, .seed = known.file_seed};
     const RunRecord record = explained_run(runner, run);
-    if (record.verdict == Verdict::Unknown && !has_digest(record)) return std::nullopt;
+    if (record.verdict() == Verdict::Unknown && !has_digest(record)) return std::nullopt;
     const Selected scenario{
         .name = setup.name, .file = known.file, .words = path_word(known.file), .setup = setup};
     const Session session = session_of(runner, scenario, setup, record);
@@ -67,19 +67,14 @@ std::string Hunt::file_of(const std::string& scenario) const {
     return found == scenarios_.end() ? "" : found->file;
 }
 
-std::vector<FileResult> Hunt::judge_limits() {
-    std::vector<FileResult> results;
-    for (std::size_t i = 0; i < scenarios_.size(); ++i) {
-        for (LimitTally::Judged& limit : limits_[i].judge(true, &known_failures_)) {
-            if (limit.result.verdict == Verdict::Fail) {
-                RunEntry worst{.selection = with_limit(scenarios_[i], limit.limit_of_run).words};
-                worst.record.seed = limit.worst_seed;
-                limit.result.command = reproduction_command(runner_.new_session(), worst);
-            }
-            results.push_back(std::move(limit.result));
-        }
-    }
-    return results;
+Result<std::vector<Requirement>> Hunt::requirements() {
+    if (auto error = make_wanted_runs(runner_, scenarios_, &tally_)) return *error;
+    const auto explain = [this](uint32_t scenario, LimitTally::Judged* limit) {
+        const Selected worst =
+            with_limit(*with_variants(scenarios_)[scenario], limit->limit_of_run);
+        limit->row.command = command_of(runner_, worst, limit->worst_seed);
+    };
+    return tally_.requirements(true, &known_failures_, explain);
 }
 
 std::vector<FailedSeeds> Hunt::failures() {
@@ -178,18 +173,16 @@ void Hunt::take(RunOutcome outcome, const HuntDisplay& display) {
     RunRecord& record = outcome.record;
     const Selected& scenario = scenarios_[outcome.task.file];
     record.scenario = scenario.name;
-    accept_known_death(scenario.known, &record);
-    limits_[outcome.task.file].add(record);
+    tally_.add(outcome.task.file, record);
     if (!scenario.known.empty()) known_failures_.count({.file = scenario.file, .record = record});
     Overview::ScenarioRow& row = rows_[outcome.task.file];
-    add(row.counts, record.verdict);
-    row.notes.add(record);
-    if (record.verdict == Verdict::Pass && first_known(record) != nullptr) ++row.known;
+    add(row.counts, record.verdict());
+    if (record.verdict() == Verdict::Pass && first_known(record) != nullptr) ++row.known;
     if (novelty_.add(record) && options_.guided) variations_.add(outcome.task.seed);
-    add(counts_, record.verdict);
-    if (record.verdict == Verdict::Unknown && !first_unknown_) first_unknown_ = record;
+    add(counts_, record.verdict());
+    if (record.verdict() == Verdict::Unknown && !first_unknown_) first_unknown_ = record;
     const Finding* finding = main_finding(record);
-    if (finding == nullptr || record.verdict != Verdict::Fail) return;
+    if (finding == nullptr || record.verdict() != Verdict::Fail) return;
     const std::string cause = earlier_.stored_key(record);
     if (earlier_.passing.erase(cause) > 0) lost_ |= !results_.forget(cause);
     lost_ |= !results_.add_failure(cause, record, *finding);

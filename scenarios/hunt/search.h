@@ -19,7 +19,7 @@
 #include "scenarios/hunt/variations.h"
 #include "scenarios/reduce/trials.h"
 #include "scenarios/run/runner.h"
-#include "scenarios/run/selection.h"
+#include "scenarios/run/wanted_runs.h"
 
 namespace wavetank {
 
@@ -29,6 +29,7 @@ struct HuntOptions {
     bool guided = false;  // requires the swarm
     TrialLimits shrinking = {};
     KnownFailures known = {};  // they are counted, but not stored
+    Tally::Options tally = {};
 };
 
 // What a hunt shows while it searches.
@@ -52,8 +53,8 @@ class Hunt {
     const std::set<std::string>& passing() const { return earlier_.passing; }
     const VerdictCounts& counts() const { return counts_; }
     const KnownFailures& known() const { return known_failures_; }
-    // The limits over all seeds of this search. To be called once, before known().
-    std::vector<FileResult> judge_limits();
+    // Of this search, after the further runs that they need. To be called once, before known().
+    Result<std::vector<Requirement>> requirements();
     // The counts of this search, for each scenario.
     const std::vector<Overview::ScenarioRow>& rows() const { return rows_; }
     const std::vector<Selected>& scenarios() const { return scenarios_; }
@@ -78,7 +79,7 @@ class Hunt {
     HuntResults& results_;
     const std::vector<Selected> scenarios_;
     const HuntOptions options_;
-    std::vector<LimitTally> limits_ = limit_tallies(scenarios_);
+    Tally tally_ = tally_of(scenarios_, options_.tally, true);
     const uint64_t first_;  // other machines search elsewhere; guided: below kVariedSeeds
     EarlierCauses earlier_;
     const Clock::time_point started_ = Clock::now();

@@ -11,7 +11,7 @@
 #include "reports/causes.h"
 #include "scenarios/language/fields/measure_fields.h"
 #include "scenarios/language/warnings.h"
-#include "scenarios/run/selection.h"
+#include "scenarios/run/wanted_runs.h"
 #include "sim/record/oracles.h"
 #include "sim/record/run_end.h"
 
@@ -84,8 +84,8 @@ std::string problem_of(const RunRecord& record) {
 // False if the run would end at the same place without oracles.
 bool was_ended_by_oracle(const RunRecord& record) {
     const Finding* finding =
-        record.verdict == Verdict::Pass ? first_known(record) : main_finding(record);
-    if (record.verdict == Verdict::Unknown || finding == nullptr || died(record)) return false;
+        record.verdict() == Verdict::Pass ? first_known(record) : main_finding(record);
+    if (record.verdict() == Verdict::Unknown || finding == nullptr || died(record)) return false;
     return finding->oracle != kTimelineRule && finding->oracle != kProgressRule;
 }
 
@@ -144,7 +144,14 @@ std::optional<Error> Measuring::add_cells(const MeasureRequest& request, LoadedS
                                                  .setup = {}}) +
                          scenario.options + (library.empty() ? "" : " " + library) +
                          (engine.conformance() ? "" : " --no-conformance");
-        jobs_.push_back({.runner = system.runner, .setup = std::move(setup.value())});
+        std::vector<Selected> selected = {{.name = setup.value().name,
+                                           .file = scenario.file,
+                                           .words = shell_quoted(scenario.file) + scenario.options,
+                                           .setup = std::move(setup.value()),
+                                           .seeds = scenario.seeds,
+                                           .recorded_seed = scenario.recorded_seed}};
+        Tally tally = tally_of(selected, {.requires_advice = request.strict_notes}, true);
+        jobs_.push_back({system.runner, std::move(selected), std::move(tally)});
     }
     return std::nullopt;
 }
@@ -156,7 +163,7 @@ std::optional<Error> Measuring::choose_figures(const MeasureRequest& request) {
     std::vector<std::string> names = request.figures;
     for (const Job& job : jobs_) {
         if (!request.figures.empty()) continue;
-        for (const std::string& name : job.setup.measure.figures) add_once(&names, name);
+        for (const std::string& name : job.setup().measure.figures) add_once(&names, name);
     }
     if (names.empty()) names = of_steps;
     if (names.empty() || std::erase(names, "all") > 0) {
@@ -226,26 +233,26 @@ void Measuring::take(RunOutcome outcome) {
         return;
     }
     RunRecord& record = outcome.record;
-    record.scenario = jobs_[outcome.task.file].setup.name;
-    accept_known_death(cell.known, &record);
+    record.scenario = jobs_[outcome.task.file].setup().name;
     if (!cell.known.empty()) measured_.known.count({.file = cell.file, .record = record});
     if (first_known(record) != nullptr) ++cell.with_known_failure;
-    cell.notes.add(record);
-    add(cell.verdicts, record.verdict);
-    add(verdicts_, record.verdict);
+    jobs_[outcome.task.file].tally.add(0, record);
+    add(cell.verdicts, record.verdict());
+    add(verdicts_, record.verdict());
     if (outcome.figures.empty() && was_ended_by_oracle(record)) {
         again_.push_back({.file = outcome.task.file + cells, .seed = record.seed});
     }
-    if (record.verdict == Verdict::Pass) return;
+    if (record.verdict() == Verdict::Pass) return;
     const auto rank = [](const auto& run) {
-        return std::pair(run.verdict != Verdict::Fail, run.seed);
+        return std::pair(run.verdict() != Verdict::Fail, run.seed);
     };
     if (cell.problem && rank(*cell.problem) < rank(record)) return;
-    cell.problem = {.seed = record.seed, .verdict = record.verdict, .words = problem_of(record)};
+    cell.problem = {.seed = record.seed, .verdict = record.verdict(), .words = problem_of(record)};
 }
 
 RunJob Measuring::job_of(const RunTask& task) const {
-    RunJob job{.setup = jobs_[task.file % jobs_.size()].setup, .options = {.takes_figures = true}};
+    RunJob job{.setup = jobs_[task.file % jobs_.size()].setup(),
+               .options = {.takes_figures = true}};
     if (task.file >= jobs_.size()) job.setup.oracles = false;
     return job;
 }
@@ -294,9 +301,18 @@ Result<Measured> Measuring::run(const std::function<void(const VerdictCounts&)>&
         if (auto error = run_on(*runner, [&] { progress(verdicts_); })) return *error;
         if (runner->signal() != 0) break;
     }
-    for (const MeasuredCell& cell : measured_.cells) {
+    const bool is_whole =
+        std::ranges::all_of(runners, [](Runner* each) { return each->signal() == 0; });
+    for (std::size_t i = 0; i < jobs_.size(); ++i) {
+        MeasuredCell& cell = measured_.cells[i];
+        Job& job = jobs_[i];
+        if (!cell.not_run_because.empty()) continue;
+        if (auto error =
+                is_whole ? make_wanted_runs(*job.runner, job.scenario, &job.tally) : std::nullopt)
+            return *error;
+        cell.requirements = job.tally.requirements(is_whole, &measured_.known);
         for (const JudgedLimit& limit : judged_limits(cell)) {
-            if (limit.is_known) measured_.known.count_limit(cell.file, limit.message);
+            if (limit.is_known()) measured_.known.count_limit(cell.file, limit.message);
         }
     }
     // A scenario without reads, for example, needs no empty columns for them.

@@ -40,6 +40,7 @@ struct MeasureRequest {
     std::vector<std::string> limits = {};
     KnownOptions known = {};
     bool strict_known = false;
+    bool strict_notes = false;
 };
 
 class Measuring {
@@ -54,7 +55,9 @@ class Measuring {
  private:
     struct Job {
         Runner* runner = nullptr;
-        Setup setup;
+        std::vector<Selected> scenario;  // only one
+        Tally tally;
+        const Setup& setup() const { return scenario.front().setup.value(); }
     };
 
     std::optional<Error> add_cells(const MeasureRequest& request, LoadedScenario scenario);

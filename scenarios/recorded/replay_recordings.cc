@@ -19,7 +19,7 @@ Result<RunRecord> replay_recordings(const std::vector<std::string>& folders,
     const Session session = recorded_session(runner.new_session(), folders,
                                              explained_run(runner, engine.value().the_run()));
     RunRecord record = session.runs[0].record;
-    if (record.verdict == Verdict::Fail && !how.page.empty()) {
+    if (record.verdict() == Verdict::Fail && !how.page.empty()) {
         if (const auto problem = engine.value().write_page(runner, how.page, session)) {
             record.checks.push_back({"the page of the failure", *problem});
         }

@@ -15,7 +15,7 @@ class SameFailure {
     explicit SameFailure(const RunRecord& failure) : key_(key_of(failure)) {}
 
     bool matches(const RunRecord& record) const {
-        return record.verdict == Verdict::Fail && key_of(record) == key_;
+        return record.verdict() == Verdict::Fail && key_of(record) == key_;
     }
 
  private:

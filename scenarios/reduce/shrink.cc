@@ -82,7 +82,7 @@ std::optional<Sample> sample_of(Trials& trials, const std::string& text, const F
     Sample sample;
     allow_for_other_runs(finding, sample.fewest_answers, &setup);
     trials.run_seeds(setup, 100, [&](const RunOutcome& run) {
-        if (run.record.verdict == Verdict::Fail) ++sample.failed;
+        if (run.record.verdict() == Verdict::Fail) ++sample.failed;
         if (trials.is_same_failure(run.record)) sample.same.insert(run.task.seed);
         sample.fewest_answers = std::min(sample.fewest_answers, run.record.operations_ok);
     });
@@ -252,7 +252,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     setup.seeds.clear();
     label_known_steps(&setup);
     const RunRecord failure = runner.run({runner.engine(), setup, seed}).record;
-    if (main_finding(failure) == nullptr || failure.verdict != Verdict::Fail)
+    if (main_finding(failure) == nullptr || failure.verdict() != Verdict::Fail)
         return {.original = failure};
     Trials trials(runner, setup, failure, limits);
     trials.want_only_tests(setup, failure);
@@ -301,7 +301,8 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     Setup small = trials.engine().parse(smallest.text, "shrunk").value();
     const RunRecord again = trials.record_of(with_numbered_steps(small), smallest.seed, true);
     // It has no finding after a signal, or if the time is over.
-    const bool is_told = sample && again.verdict == Verdict::Fail && main_finding(again) != nullptr;
+    const bool is_told =
+        sample && again.verdict() == Verdict::Fail && main_finding(again) != nullptr;
     const std::string_view rule = rule_of(finding.oracle);
     small.story = scenario.name == kSwarmName && !rule.empty() ? std::string(rule) : setup.story;
     small.seeds = {smallest.seed};

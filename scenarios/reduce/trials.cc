@@ -58,7 +58,7 @@ bool Trials::own_core_passes(Setup setup) {
     make_runs(
         {setup}, tasks, {},
         [&](const RunOutcome& result) {
-            ++(result.record.verdict == Verdict::Pass ? passed : others);
+            ++(result.record.verdict() == Verdict::Pass ? passed : others);
         },
         [&](const RunTask&) {
             return passed < passes_min_ && others + passes_min_ <= kControlSeeds;

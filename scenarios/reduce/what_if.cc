@@ -184,7 +184,7 @@ std::optional<Needs::LostMessage> without_last_message(Setup setup, const RunRec
                               .independent = true});
     const RunRecord record = trials.record_of(setup, failure.seed);
     if (trials.time_is_over()) return std::nullopt;
-    lost.fails_again = record.verdict == Verdict::Fail;
+    lost.fails_again = record.verdict() == Verdict::Fail;
     if (lost.fails_again) lost.event = main_finding(record)->event;
     return lost;
 }
@@ -193,7 +193,7 @@ std::optional<Needs::LostMessage> without_last_message(Setup setup, const RunRec
 
 Needs needs_of(Runner& runner, const Setup& setup, const RunRecord& failure,
                const TrialLimits& limits) {
-    if (failure.verdict != Verdict::Fail || main_finding(failure) == nullptr) return {};
+    if (failure.verdict() != Verdict::Fail || main_finding(failure) == nullptr) return {};
     Trials trials(runner, setup, failure, limits);
     Needs needs;
     needs.without_message = without_last_message(setup, failure, trials);

@@ -115,7 +115,7 @@ Result<Session> merge_results(const std::string& folder, const Session& wanted,
     for (RunEntry& run : std::exchange(waiting, {})) take_once(std::move(run));
     for (const std::string& file : files) {
         Result<Session> part = read_part(file, false, [&](RunEntry run) {
-            if (run.record.verdict == Verdict::Unknown) return wait(std::move(run));
+            if (run.record.verdict() == Verdict::Unknown) return wait(std::move(run));
             take_once(std::move(run));
         });
         if (!part.ok()) return part;

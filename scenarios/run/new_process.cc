@@ -51,16 +51,14 @@ std::optional<Finding> compare_with_new_process(const OneRun& run, uint64_t last
     const auto event = again.ok() ? first_different_event(digests, again.value().digests) : 0;
     if (!event) return std::nullopt;
     if (!ended.ok() || !again.ok() ||
-        (ended.value().code == exit_code(Verdict::Unknown) &&
-         *event > again.value().digests.size())) {
+        (ended.value().code == kExitCodeOfUnknown && *event > again.value().digests.size())) {
         return Finding{.oracle = std::string(kDeterminismRule),
-                       .verdict = Verdict::Unknown,
+                       .kind = Finding::Kind::Doubt,
                        .message = "the run could not be repeated in a new process: " +
                                   (ended.ok() ? ended.value().output : ended.error().message)};
     }
     return Finding{
         .oracle = std::string(kDeterminismRule),
-        .verdict = Verdict::Fail,
         .message = fmt::format(
             "seed {} repeats in one process, but in a new process it differs from event {} on; "
             "does the code use addresses, or does its initialization read the process id, the "

@@ -84,7 +84,6 @@ void add_time_out(const Setup& setup, const RunRecord& partial, std::string_view
     }
     record->findings.insert(record->findings.begin(),
                             limit_finding(RunEnd::Timeout, std::move(message)));
-    record->verdict = Verdict::Unknown;
     record->digest = 0;
 }
 
@@ -97,7 +96,7 @@ std::string event_in_words(const OneRun& run, uint64_t event) {
 
 Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord& second,
                      std::optional<uint64_t> event) {
-    Finding finding{.oracle = std::string(kDeterminismRule), .verdict = Verdict::Fail};
+    Finding finding{.oracle = std::string(kDeterminismRule)};
     finding.message = fmt::format("two runs of seed {} differ: digests {} and {}, {} and {} events",
                                   run.seed, digest_text(first.digest), digest_text(second.digest),
                                   first.events, second.events);
@@ -134,7 +133,7 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
     std::vector<uint64_t> again;
     const StoppedRun second = run_watched(run, {.event_digests = &again}, stop);
     if (second.out_of_time) {
-        if (record.verdict == Verdict::Fail) return;
+        if (record.verdict() == Verdict::Fail) return;
         return add_time_out(run.setup, second.record, "the repetition of the run",
                             second.busiest_link, &record);
     }
@@ -143,7 +142,7 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
     if (event || encode_record(record) != encode_record(second.record)) {
         finding = not_the_same(run, record, second.record, event);
         if (only_first_run_differs(run, stop, second.record)) {
-            finding->verdict = Verdict::Unknown;
+            finding->kind = Finding::Kind::Doubt;
             finding->message =
                 "the first run of this seed differs from the next two, which agree; a goroutine "
                 "may have been held up while it filled a cache that outlives a run. Fill it in "
@@ -152,8 +151,8 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
     } else if (time_of_new_process) {
         finding = compare_with_new_process(run, stop.event, digests, *time_of_new_process);
     }
-    if (!finding || (finding->verdict != Verdict::Fail && record.verdict == Verdict::Fail)) return;
-    record.verdict = finding->verdict;
+    if (!finding || (finding->verdict() != Verdict::Fail && record.verdict() == Verdict::Fail))
+        return;
     record.findings.insert(record.findings.begin(), *std::move(finding));
 }
 
@@ -212,11 +211,11 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
         add_time_out(run.setup, made.record, "the run", first.busiest_link, &made.record);
     } else if (options.judges_history_so_far) {
         return made;
-    } else if (twice || (repeats_failure && made.record.verdict == Verdict::Fail)) {
+    } else if (twice || (repeats_failure && made.record.verdict() == Verdict::Fail)) {
         compare_with_second(run, stop, made.record, made.event_digests,
                             options.time_of_new_process);
     }
-    if (made.record.verdict != Verdict::Pass && has_digest(made.record)) {
+    if (made.record.verdict() != Verdict::Pass && has_digest(made.record)) {
         if (listener.judged) listener.judged(made.record);
         explain_and_write(run, options, &made);
     }
@@ -226,7 +225,7 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
 
 void add_story(const OneRun& run, RunRecord* record) {
     const Finding* finding = main_finding(*record);
-    if (finding == nullptr || finding->verdict != Verdict::Fail) return;
+    if (finding == nullptr || finding->verdict() != Verdict::Fail) return;
     record->story = run.engine.story(run.setup, run.seed, *finding);
 }
 

@@ -8,8 +8,9 @@ RunPlan::RunPlan(const std::vector<Selected>& scenarios, const ChosenSeeds& seed
     using Kind = ChosenSeeds::Kind;
     if (seeds.kind != Kind::Default) range_ = seeds_.size();
     for (uint32_t file = 0; file < scenarios.size() && seeds.kind != Kind::Only; ++file) {
-        std::vector<uint64_t> own =
-            seeds.kind == Kind::Range ? scenarios[file].seeds : default_seeds(scenarios[file]);
+        std::vector<uint64_t> own = default_seeds(scenarios[file]);
+        if (seeds.kind == Kind::Range)
+            own.insert(own.end(), scenarios[file].seeds.begin(), scenarios[file].seeds.end());
         if (seeds.kind == Kind::Default && own.empty()) own = {seeds_[0]};
         for (const uint64_t seed : own) named_.emplace(file, seed);
     }

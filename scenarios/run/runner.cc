@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <utility>
 
 #include "core/base/hash.h"
@@ -126,15 +127,28 @@ MadeRun rest_of_run(const ProcessEnd& end, const std::vector<std::string>& notes
             return {.record = std::move(judged.value()), .problems = {std::move(problem)}};
         }
     }
-    made.record.verdict =
-        std::ranges::all_of(made.record.findings, is_known) ? last.verdict : Verdict::Fail;
     made.record.findings.push_back(std::move(last));
     return made;
 }
 
-bool passes_with(const std::vector<KnownFailure>& known, RunRecord record) {
-    accept_known_death(known, &record);
-    return record.verdict == Verdict::Pass;
+// A run cannot tell that its own crash or hang is a known failure. True if it passes thereby, but
+// has made events, whose history has died with its process.
+bool accept_known_death(const Setup& setup, RunRecord* record) {
+    const Finding* death = death_in(*record);
+    const uint64_t event = death->event;
+    for (Finding& finding : record->findings) {
+        const auto covers = [&](const KnownFailure& each) {
+            return each.covers(finding.oracle, finding.message);
+        };
+        if (&finding == death && std::ranges::any_of(setup.known_failures, covers))
+            finding.kind = Finding::Kind::Known;
+    }
+    std::stable_partition(record->findings.begin(), record->findings.end(), std::not_fn(is_known));
+    return event > 0 && record->verdict() == Verdict::Pass;
+}
+
+OneRunOptions until_death(const RunRecord& record) {
+    return {.last_event = death_in(record)->event, .judges_history_so_far = true};
 }
 
 // `before`: the same run, which was stopped in time.
@@ -201,10 +215,10 @@ std::string Runner::make_in_worker(const OneRun& run, const OneRunOptions& optio
     OneRunOptions all = options;
     if (options_.check_determinism) all.time_of_new_process = options_.timeout;
     MadeRun made = make_run(run, all, listener_of(report), all.time_of_new_process || is_sample);
-    const bool passed = made.record.verdict == Verdict::Pass;
+    const bool passed = made.record.verdict() == Verdict::Pass;
     if (traces) {
         report.progress->left_state = !passed || traces->left_by(run.setup.system);
-        report.progress->needs_new_worker = made.record.verdict == Verdict::Fail;
+        report.progress->needs_new_worker = made.record.verdict() == Verdict::Fail;
     }
     if (passed && !options.lists_checks) made.record.checks.clear();
     worker::RunResult result;
@@ -232,7 +246,7 @@ RunOutcome Runner::outcome_of(TaskResult result) const {
     RunOutcome outcome{std::get<MadeRun>(std::move(made)), result.task, result.wall,
                        without_reasons_of_adapter(std::move(result.output))};
     outcome.record.seed = result.task.seed;
-    if (result.failed_before && outcome.record.verdict == Verdict::Pass) {
+    if (result.failed_before && outcome.record.verdict() == Verdict::Pass) {
         outcome.record.checks.push_back(
             {"memory that the library damages, or shares between runs",
              fmt::format("seed {} failed after other runs, and passed in a new process",
@@ -272,9 +286,8 @@ std::optional<Error> Runner::run_all(const RunBatch& batch) {
         return has_more ? std::nullopt : batch.next();
     };
     part.done = [&](RunOutcome outcome) {
-        const Finding* death = death_in(outcome.record);
-        if (death == nullptr || death->event == 0 ||
-            !passes_with(batch.job(outcome.task).setup.known_failures, outcome.record)) {
+        if (!died(outcome.record) ||
+            !accept_known_death(batch.job(outcome.task).setup, &outcome.record)) {
             return batch.done(std::move(outcome));
         }
         const std::pair key(outcome.task.file, outcome.task.seed);
@@ -297,9 +310,7 @@ std::optional<Error> Runner::judge_before_death(const RunBatch& batch, const Dea
          .job =
              [&](const RunTask& task) {
                  const RunRecord& record = dead.find({task.file, task.seed})->second.record;
-                 return RunJob{
-                     batch.job(task).setup,
-                     {.last_event = death_in(record)->event, .judges_history_so_far = true}};
+                 return RunJob{batch.job(task).setup, until_death(record)};
              },
          .done =
              [&](const RunOutcome& again) {
@@ -328,7 +339,11 @@ RunOutcome Runner::run(const OneRun& run, const OneRunOptions& options, const Ru
     TaskResult result = in_one_worker(
         limits, {.run = make, .tick = tick, .note = narrate, .printed = display.printed});
     result.task.seed = run.seed;
-    return outcome_of(std::move(result));
+    RunOutcome outcome = outcome_of(std::move(result));
+    RunRecord& record = outcome.record;
+    if (died(record) && !options.judges_history_so_far && accept_known_death(run.setup, &record))
+        add_history_before_death(this->run(run, until_death(record)).record, &record);
+    return outcome;
 }
 
 Session Runner::new_session() const {

@@ -17,17 +17,37 @@
 #include "scenarios/language/settings.h"
 #include "scenarios/run/saved_failures.h"
 #include "scenarios/run/scenario_libraries.h"
-#include "sim/setup/limits.h"
 
 namespace wavetank {
 namespace {
 
-LimitScope limit_scope_of(const LoadedScenario& file, const Selection& selection) {
-    const MeasureSetup& measure = file.setup.measure;
-    return {.of_variants = limits_of_variants(file.setup),
-            .given = file.given_limits,
-            .seeds = measure.has_own_seeds() ? measure.seeds : 0,
-            .is_strict = selection.strict_skipped};
+bool is_named(const LoadedScenario& file, const Selection& selection) {
+    const std::string stem = std::filesystem::path(file.file).stem();
+    return std::ranges::any_of(selection.paths, [&](const std::string& path) {
+        std::error_code none;
+        return path == file.file || (std::filesystem::path(path).stem() == stem &&
+                                     !std::filesystem::is_directory(path, none));
+    });
+}
+
+// The variants that the limits of this file are for, as scenarios of their own.
+std::optional<Error> add_variants(const Engine& engine, const LoadedScenario& file,
+                                  Selected* selected) {
+    for (const MeasureSetup::Variant& variant : file.variants_with_limits) {
+        LoadedScenario whole{.file = file.file,
+                             .text = text_of(engine, *selected, 0),
+                             .setup = selected->setup.value()};
+        auto all = varied(engine, {std::move(whole)}, {.settings = variant.settings});
+        if (!all.ok()) return all.error();
+        LoadedScenario& changed = all.value().front();
+        selected->variants.push_back({.name = selected->name + ",variant=" + variant.name,
+                                      .file = file.file,
+                                      .words = selected->words + changed.options,
+                                      .text = std::move(changed.text),
+                                      .setup = std::move(changed.setup),
+                                      .known = selected->known});
+    }
+    return std::nullopt;
 }
 
 Result<SelectedScenarios> load_matrix(const Engine& engine, const Selection& selection,
@@ -57,8 +77,8 @@ Result<SelectedScenarios> load_matrix(const Engine& engine, const Selection& sel
                  .seeds = file.seeds,
                  .recorded_seed = file.recorded_seed,
                  .known = file.setup.known_failures,
-                 .limit_scope = limit_scope_of(file, selection),
-                 .variants_with_limits = file.variants_with_limits});
+                 .is_named = is_named(file, selection)});
+            if (auto error = add_variants(engine, file, &out.scenarios.back())) return *error;
         }
     }
     return out;
@@ -87,24 +107,6 @@ bool is_in_library(const std::string& file) {
            });
 }
 
-// Real servers leave out only files of folders.
-std::optional<Error> refuse_named_files(const Engine& engine, const Selection& selection,
-                                        const std::vector<LoadedScenario>& files) {
-    if (!engine.system().real) return std::nullopt;
-    std::string refused;
-    for (const LoadedScenario& file : files) {
-        const std::string need = engine.need_of(file.setup);
-        const std::string stem = std::filesystem::path(file.file).stem();
-        const auto names_it = [&](const std::string& path) {
-            return path == file.file || std::filesystem::path(path).stem() == stem;
-        };
-        if (need.empty() || std::ranges::none_of(selection.paths, names_it)) continue;
-        refused += fmt::format("{}{}: error: real servers cannot play it: it needs {}",
-                               refused.empty() ? "" : "\n", printable(file.file), need);
-    }
-    return refused.empty() ? std::nullopt : std::optional(Error{refused});
-}
-
 std::optional<Error> apply_origins(Runner& runner, std::vector<LoadedScenario>* files) {
     for (const LoadedScenario& file : *files) {
         if (auto error = apply_checks(runner, origin_of(file.text), file.file)) return error;
@@ -121,13 +123,13 @@ bool is_saved_failure(const LoadedScenario& file) {
 
 // A library has lost a fault that it had when it failed, so a pass does not show that it is cured.
 // Clocks do not count, because earlier releases drew them also for libraries that they never reach.
-void doubt_without_faults(const LoadedScenario& file, std::vector<FileResult>* results) {
+void doubt_without_faults(const LoadedScenario& file, std::vector<Requirement>* results) {
     const std::vector<std::string>& faults = file.setup.system.faults_left_out;
     const auto lost = std::ranges::find_if(faults, [](auto& f) { return !f.starts_with("clock"); });
     if (lost == faults.end() || file.setup.is_from_file || origin_of(file.text).system.empty())
         return;
-    results->push_back({FileResult::Kind::LeftOut, file.setup.name, file.file, *lost,
-                        Verdict::Unknown,
+    results->push_back({RequirementKind::File, file.setup.name, file.file, *lost,
+                        Requirement::State::Open,
                         "it failed with " + *lost + ", which this library lacks"});
 }
 
@@ -135,22 +137,22 @@ void doubt_without_faults(const LoadedScenario& file, std::vector<FileResult>* r
 // error if none is left.
 std::optional<Error> leave_out(const Engine& engine, const Selection& selection,
                                std::vector<LoadedScenario>* files, SelectedScenarios* out) {
-    if (auto error = refuse_named_files(engine, selection, *files)) return error;
     const std::size_t all = files->size();
     std::string example;
     std::erase_if(*files, [&](const LoadedScenario& file) {
         const std::string need = engine.need_of(file.setup);
         if (need.empty()) doubt_without_faults(file, &out->skipped);
         if (need.empty()) return false;
-        const bool is_owed =
-            selection.strict_skipped || (is_saved_failure(file) && !engine.system().real);
+        const bool is_owed = selection.strict_skipped || is_named(file, selection) ||
+                             (is_saved_failure(file) && !engine.system().real);
         example = fmt::format("{} needs {}", file.setup.name, need);
         out->head += fmt::format("left out: {}\n", example);
-        out->skipped.push_back({.scenario = file.setup.name,
-                                .file = file.file,
-                                .name = "left out",
-                                .verdict = is_owed ? std::optional(Verdict::Unknown) : std::nullopt,
-                                .message = "left out: it needs " + need});
+        out->skipped.push_back(
+            {.scenario = file.setup.name,
+             .file = file.file,
+             .name = "left out",
+             .state = is_owed ? Requirement::State::Open : Requirement::State::Waived,
+             .message = "left out: it needs " + need});
         return true;
     });
     if (files->empty()) return Error{fmt::format("nothing can run here: {}", example)};
@@ -245,7 +247,7 @@ Result<SelectedScenarios> load_selection(Runner& runner, const Selection& select
     for (LoadedScenario& file : files) {
         const std::string name = file.setup.name;
         const std::vector<KnownFailure> known = file.setup.known_failures;
-        const LimitScope scope = limit_scope_of(file, selection);
+        const bool is_required = is_named(file, selection) || file.recorded_seed;
         out.scenarios.push_back({.name = name,
                                  .file = file.file,
                                  .words = path_word(file.file) + file.options,
@@ -254,8 +256,8 @@ Result<SelectedScenarios> load_selection(Runner& runner, const Selection& select
                                  .seeds = file.seeds,
                                  .recorded_seed = file.recorded_seed,
                                  .known = known,
-                                 .limit_scope = scope,
-                                 .variants_with_limits = file.variants_with_limits});
+                                 .is_named = is_required});
+        if (auto error = add_variants(engine, file, &out.scenarios.back())) return *error;
     }
     if (out.scenarios.size() == 1) {
         out.head += fmt::format("scenario {} ({})\n", out.scenarios[0].name, out.scenarios[0].file);
@@ -267,43 +269,14 @@ Result<SelectedScenarios> load_selection(Runner& runner, const Selection& select
     return out;
 }
 
-std::vector<LimitTally> limit_tallies(const std::vector<Selected>& scenarios) {
-    std::vector<LimitTally> tallies;
-    tallies.reserve(scenarios.size());
-    for (const Selected& each : scenarios) {
-        const bool has_own = each.setup && !limits_are_for_variants(*each.setup);
-        tallies.emplace_back(each.name, each.file,
-                             has_own ? figure_limits_of(*each.setup) : std::vector<FigureLimit>(),
-                             each.known, each.limit_scope);
-    }
-    return tallies;
-}
-
 Selected with_limit(Selected scenario, const std::string& limit) {
     const std::string setting = "measure.limit=" + limit;
     scenario.setup.value().measure.limits = {limit};
-    scenario.limit_scope = {};
+    scenario.variants.clear();
     scenario.name += "," + setting;
     scenario.words += words_of(ScenarioChanges{.settings = {setting}});
     scenario.text.reset();
     return scenario;
-}
-
-Result<Selected> with_settings(const Engine& engine, Selected scenario,
-                               const std::vector<std::string>& settings) {
-    LoadedScenario file;
-    file.file = scenario.file;
-    file.text = text_of(engine, scenario, 0);
-    file.setup = scenario.setup.value();
-    Result<std::vector<LoadedScenario>> all = varied(engine, {file}, {.settings = settings});
-    if (!all.ok()) return all.error();
-    LoadedScenario& changed = all.value().front();
-    return Selected{.name = scenario.name,
-                    .file = scenario.file,
-                    .words = scenario.words + changed.options,
-                    .text = std::move(changed.text),
-                    .setup = std::move(changed.setup),
-                    .known = std::move(scenario.known)};
 }
 
 std::vector<uint64_t> default_seeds(const Selected& selected) {
@@ -334,6 +307,10 @@ Session session_of(const Runner& runner, const Selected& scenario, const Setup& 
                    .wall = {}};
     entry.record.scenario = scenario.name;
     for (const KnownFailure& failure : setup.known_failures) session.known.declare(failure, "");
+    Tally tally({.is_one_run = true},
+                {{.name = scenario.name, .file = scenario.file, .is_named = scenario.is_named}});
+    tally.add(0, record);
+    session.requirements = tally.requirements(true, &session.known);
     add_run(session, std::move(entry));
     complete(session, {});
     return session;

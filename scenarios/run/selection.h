@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "core/base/result.h"
-#include "reports/limits.h"
 #include "reports/session.h"
 #include "scenarios/run/loaded_scenarios.h"
 #include "scenarios/run/runner.h"
@@ -36,7 +35,7 @@ struct Selection {
     NameFilter filter = {};
     KnownOptions known = {};
     bool is_for_other_builds = false;  // nothing runs here, so no origin is applied
-    bool strict_skipped = false;  // a scenario or limit that is left out makes the verdict Unknown
+    bool strict_skipped = false;       // what is left out of a folder is required, too
 };
 // The options that select the same scenarios, quoted for a shell.
 std::string words_of(const Selection& selection);
@@ -54,8 +53,8 @@ struct Selected {
     std::vector<uint64_t> seeds = {};  // these two: see LoadedScenario
     std::optional<uint64_t> recorded_seed = {};
     std::vector<KnownFailure> known = {};  // of its file and of the options
-    LimitScope limit_scope = {};
-    std::vector<MeasureSetup::Variant> variants_with_limits = {};  // see LoadedScenario
+    bool is_named = true;                  // otherwise it is one of a folder
+    std::vector<Selected> variants = {};   // those that its limits are for
 };
 struct SelectedScenarios {
     std::vector<Selected> scenarios;  // at least one
@@ -64,19 +63,14 @@ struct SelectedScenarios {
     std::size_t unfit = 0;            // scenarios that the system cannot run
     std::string unfit_words = {};     // "12 of 24 scenarios are left out"
     KnownFailures known = {};
-    std::vector<FileResult> skipped = {};
+    std::vector<Requirement> skipped = {};
 };
 // The error lists the mistakes of all files. The runner gets the servers and checks of saved
 // failures (saved_failures.h), so take its engine only afterwards.
 Result<SelectedScenarios> load_selection(Runner& runner, const Selection& selection);
 
-// One for each scenario.
-std::vector<LimitTally> limit_tallies(const std::vector<Selected>& scenarios);
 // The same scenario with only this limit.
 Selected with_limit(Selected scenario, const std::string& limit);
-// The same with these settings, each as for --set. Requires that it has a setup.
-Result<Selected> with_settings(const Engine& engine, Selected scenario,
-                               const std::vector<std::string>& settings);
 
 // The seeds to run if the user gives none; empty if the scenario has none.
 std::vector<uint64_t> default_seeds(const Selected& selected);

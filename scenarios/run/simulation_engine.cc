@@ -74,7 +74,7 @@ void place_at_step(const std::vector<Step>& timeline, Finding* finding) {
 
 // A scenario of the swarm has no file, so the text of its failed step is printed.
 void add_drawn_step(const Setup& setup, const Finding& finding, FailedTimeline* timeline) {
-    if (!timeline->steps.empty() || finding.verdict == Verdict::Pass) return;
+    if (!timeline->steps.empty() || finding.verdict() == Verdict::Pass) return;
     Setup alone = setup;
     alone.timeline = {setup.timeline.at(finding.step - 1)};
     const std::string printed = print_scenario(alone);

@@ -141,25 +141,18 @@ Result<LoadedScenario> with_own_limits(const Engine& engine, LoadedScenario scen
         return other.ok() && engine.print(other.value().setup) == engine.print(scenario.setup);
     });
     std::vector<std::string> settings = {"measure.variant=", "measure.limit="};
-    std::vector<std::string> removed;
     if (same != measure.variants.end()) {
         settings = {fmt::format("measure.variant[{}].set=", same - measure.variants.begin() + 1)};
     } else if (scenario.given_limits.empty()) {
         return scenario;
     } else {
-        for (const std::string& limit : measure.limits) {
-            if (std::ranges::count(scenario.given_limits, limit) == 0) {
-                removed.push_back(limit);
-            } else {
-                settings.push_back("measure.limit[+]=" + limit);
-            }
-        }
+        for (const std::string& limit : scenario.given_limits)
+            settings.push_back("measure.limit[+]=" + limit);
     }
     Result<LoadedScenario> changed = with_combination(engine, scenario, {settings, {}});
     if (!changed.ok()) return changed;
     scenario.text = std::move(changed.value().text);
     scenario.setup = std::move(changed.value().setup);
-    scenario.setup.measure.limits_of_removed_variants = std::move(removed);
     return scenario;
 }
 

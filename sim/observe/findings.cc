@@ -42,7 +42,7 @@ bool Findings::take_if_known(const RuleAt& oracle, const std::string& message) {
         };
         if (std::ranges::any_of(known_, is_same)) continue;
         known_.push_back({std::string(oracle.id),
-                          Verdict::Pass,
+                          Finding::Kind::Known,
                           message,
                           at_,
                           event_,
@@ -66,13 +66,13 @@ void Findings::report(const RuleAt& oracle, std::string message, std::vector<Fac
     }
     if (inputs_ != nullptr) subject.input = *inputs_;
     Finding finding{
-        std::string(oracle.id), Verdict::Fail,      std::move(message), at_,        event_,
-        std::move(facts),       std::move(subject), site_of(oracle),    oracle.step};
+        std::string(oracle.id), Finding::Kind::Violation, std::move(message), at_,        event_,
+        std::move(facts),       std::move(subject),       site_of(oracle),    oracle.step};
     ++count_;
     ends_run_ = true;
     const bool of_safety = kind == RuleKind::Safety;
     const bool first_of_safety = of_safety && !std::exchange(unsafe_, true);
-    if (!keeps(finding.oracle) && !first_of_safety) return;
+    if (!keeps(finding.oracle) && !first_of_safety && count_ > 1) return;
     const auto is_lesser = [](const Finding& f) { return kind_of(f.oracle) != RuleKind::Safety; };
     const auto place =
         of_safety ? std::find_if(kept_.begin(), kept_.end(), is_lesser) : kept_.end();
@@ -83,15 +83,9 @@ void Findings::report(const RuleAt& oracle, std::string message, std::vector<Fac
 void Findings::unknown(std::string_view oracle, std::string message, uint32_t step) {
     if (keeps(oracle)) {
         kept_.push_back(
-            Finding{std::string(oracle), Verdict::Unknown, std::move(message), at_, event_});
+            Finding{std::string(oracle), Finding::Kind::Doubt, std::move(message), at_, event_});
         kept_.back().step = step;
     }
-    ++unknown_count_;
-}
-
-Verdict Findings::verdict() const {
-    if (count_ > 0) return Verdict::Fail;
-    return unknown_count_ > 0 ? Verdict::Unknown : Verdict::Pass;
 }
 
 }  // namespace wavetank

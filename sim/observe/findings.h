@@ -125,7 +125,7 @@ class Findings {
 
     // From now on, these violations are only listed in known().
     void expect(std::vector<KnownFailure> failures) { expected_ = std::move(failures); }
-    // The first finding of each known failure at each site. They have the verdict Pass.
+    // The first finding of each known failure at each site. They are of the kind Known.
     const std::vector<Finding>& known() const { return known_; }
     bool has_known(std::string_view oracle) const;
     // True after a violation that is not known, or that is known to end the run.
@@ -160,9 +160,6 @@ class Findings {
     // Reports that something could not be checked. `message` says what and why.
     void unknown(std::string_view oracle, std::string message, uint32_t step = 0);
 
-    // Fail if there was a violation; otherwise Unknown if something could not be checked, or Pass.
-    Verdict verdict() const;
-
     // True if a rule of safety is violated.
     bool unsafe() const { return unsafe_; }
 
@@ -185,7 +182,6 @@ class Findings {
     std::vector<Finding> known_;
     std::vector<Finding> kept_;
     uint64_t count_ = 0;
-    uint64_t unknown_count_ = 0;
     uint64_t event_ = 0;
     Instant at_;
 };

@@ -154,7 +154,7 @@ struct TimelineEvidence {
     void add(const TimelineEvidence& other);
 };
 
-// The key of the note on this check in RunRecord::remark_keys.
+// The key of the note on this check in RunRecord::unmet.
 std::string remark_key_of(const CheckEvidence& check);
 
 }  // namespace wavetank

@@ -1,4 +1,4 @@
-// Keys in RunRecord::remark_keys that the reports treat in their own way.
+// Keys in RunRecord::unmet that the reports treat in their own way.
 #pragma once
 
 namespace wavetank {

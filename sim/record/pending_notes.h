@@ -3,7 +3,7 @@
 // somebody closes it as done. So a case that nobody has thought of gives a note, not a silent PASS.
 //
 // All rounds of a step, and all operations of a kind, share one entry. Nothing in a run depends on
-// the notes. reports/scenario_notes.h joins those of all seeds.
+// the notes. reports/unmet_in_runs.h joins those of all seeds.
 #pragma once
 
 #include <cstdint>

@@ -28,7 +28,7 @@ RunEnd end_of(const Finding& finding) {
 
 Finding limit_finding(RunEnd limit, std::string message) {
     Finding finding{.oracle = std::string(kJudgementRule),
-                    .verdict = Verdict::Unknown,
+                    .kind = Finding::Kind::Doubt,
                     .message = std::move(message)};
     for (const auto& [each, site] : kLimitSites) {
         if (each == limit) finding.site = site;

@@ -15,6 +15,12 @@ const char* name_of(Verdict verdict) {
     return "?";
 }
 
+const char* name_of(RequirementKind kind) {
+    constexpr const char* kNames[] = {"file",    "seed",  "step",  "fault", "operation", "setting",
+                                      "upgrade", "limit", "check", "runs",  "advice"};
+    return kNames[static_cast<std::size_t>(kind)];
+}
+
 const char* name_of(StepState state) {
     switch (state) {
         case StepState::NotReached:

@@ -1,4 +1,4 @@
-// The result of a run: the verdict, the findings of the oracles, the digest and the statistics.
+// What a run reports: the findings of the oracles, what it has not done, the digest and statistics.
 #pragma once
 
 #include <cstdint>
@@ -18,6 +18,15 @@ namespace wavetank {
 
 enum class Verdict : uint8_t { Pass, Fail, Unknown };
 const char* name_of(Verdict verdict);  // "pass", "fail", "unknown"
+
+struct VerdictCounts {
+    uint64_t passed = 0;
+    uint64_t failed = 0;
+    uint64_t unknown = 0;
+};
+void add(VerdictCounts& counts, Verdict verdict);
+// The worst one that occurs; Pass if there is none.
+Verdict verdict_of(const VerdictCounts& counts);
 
 // What a finding is about: the servers, indexes and so on that it names, in that order.
 struct Subject {
@@ -68,11 +77,15 @@ struct Fact {
     Subject subject = {};
 };
 
-// A message of an oracle. A finding with the verdict Unknown means that something could not be
-// checked, for example because a budget was too small.
+// A message of an oracle.
 struct Finding {
+    enum class Kind : uint8_t {
+        Violation,
+        Doubt,  // something could not be checked, for example because a budget was too small
+        Known,  // a violation that a known failure covers
+    };
     std::string oracle;  // for example "election safety" or "linearizability"
-    Verdict verdict = Verdict::Fail;
+    Kind kind = Kind::Violation;
     std::string message;           // what happened, where, and with which values
     Instant at;                    // true time
     uint64_t event = 0;            // number of the event in the run, for `replay --until`
@@ -83,6 +96,32 @@ struct Finding {
     std::string site = {};
     uint32_t step = 0;         // that has failed: its place in Setup::timeline, from 1; zero: none
     ProvedFaults proved = {};  // not stored
+
+    Verdict verdict() const;  // of a run that has only this finding
+};
+
+// What the user can ask for. Runs: that all are made. Advice: only --strict-notes asks for it.
+enum class RequirementKind : uint8_t {
+    File,
+    Seed,
+    Step,
+    Fault,
+    Operation,
+    Setting,
+    Upgrade,
+    Limit,
+    Check,
+    Runs,
+    Advice
+};
+const char* name_of(RequirementKind kind);  // "file", "seed", ...
+
+// Something that the user has asked for, and that a run has not done.
+struct Unmet {
+    RequirementKind kind = RequirementKind::Step;
+    std::string key;              // unlike the words, it is the same for all seeds
+    std::string why;              // its line, what has not happened, and what to change
+    bool is_unsupported = false;  // the system under test cannot do it, with any seed
 };
 
 // Steps that found no server, or fewer than they name, and allow that (may_be_nobody).
@@ -134,7 +173,6 @@ struct TimelineEvidence;  // sim/record/evidence.h
 struct RunRecord : RunCounts {
     std::string scenario;
     uint64_t seed = 0;
-    Verdict verdict = Verdict::Pass;
     std::vector<Finding> findings;  // those of safety first, then by their events; only a few
     std::vector<Fact> story;        // how the first one came about (sim/explain/story.h)
     std::vector<Check> checks;
@@ -160,18 +198,19 @@ struct RunRecord : RunCounts {
     // Those with a limit that only many runs together can judge.
     FigureValues figures;
     std::string figures_gap;  // see Meter::gap
-    // What was asked for and not done (pending_notes.h). A run that has ended early does not know
-    // that.
+    // A run that has ended early does not know what it has not done, and nobody has asked for what
+    // the swarm draws. Such runs have no account.
     bool has_account = false;
-    std::vector<std::string> remarks;
-    std::vector<std::string> remark_keys;  // one for each; unlike its words, the same for all seeds
-    std::vector<std::string> idle_random_faults;  // their kinds
+    std::vector<Unmet> unmet;
     // What the checks of the steps saw. Null if there are none.
     std::shared_ptr<const TimelineEvidence> evidence;
 
     MissedTargets missed_targets;
     std::vector<std::string> sometimes_reached;  // names of the coverage probes (SOMETIMES), sorted
     ReachedPairs pairs = {};                     // not stored
+
+    // The worst of its findings. A PASS of a command needs more (reports/tally.h).
+    Verdict verdict() const;
 };
 
 }  // namespace wavetank

@@ -62,7 +62,7 @@ Replay::Impl::Impl(const Recordings& recordings, Setup setup)
     findings_.ignore_conformance();
     findings_.count_inputs_with(&stage_.inputs);
     findings_.tell([this](const Finding& finding) {
-        if (setup_.on_finding && finding.verdict == Verdict::Fail) setup_.on_finding(finding);
+        if (setup_.on_finding && finding.verdict() == Verdict::Fail) setup_.on_finding(finding);
     });
     begin_cluster();
 }
@@ -120,7 +120,7 @@ Finding Replay::Impl::finding_of(const TurnDifference& difference) const {
                                     printable(difference.file->build), setup_.build)
                            : ". Another program has recorded it, or this one is not deterministic";
     return {.oracle = std::string(other_build ? kJudgementRule : kDeterminismRule),
-            .verdict = other_build ? Verdict::Unknown : Verdict::Fail,
+            .kind = other_build ? Finding::Kind::Doubt : Finding::Kind::Violation,
             .message = std::move(message),
             .at = stage_.record.ended,
             .event = stage_.record.events,
@@ -129,7 +129,7 @@ Finding Replay::Impl::finding_of(const TurnDifference& difference) const {
 
 // The first gap is the cause of most others.
 Finding Replay::Impl::finding_of_gaps() const {
-    Finding finding{.oracle = std::string(kJudgementRule), .verdict = Verdict::Unknown};
+    Finding finding{.oracle = std::string(kJudgementRule), .kind = Finding::Kind::Doubt};
     const std::vector<std::string>& unusable = recordings_.unusable;
     finding.message =
         phrase("{}: {}", kIncomplete, unusable.empty() ? gaps_.front().words : unusable.front());
@@ -154,7 +154,7 @@ std::vector<Finding> Replay::Impl::all_findings() {
             "the replay may be the cause of this: " +
             finding.message;
         finding.oracle = kJudgementRule;
-        finding.verdict = Verdict::Unknown;
+        finding.kind = Finding::Kind::Doubt;
     }
     if (all.empty() && !(gaps_.empty() && recordings_.unusable.empty())) {
         all.push_back(finding_of_gaps());
@@ -194,9 +194,6 @@ RunRecord Replay::Impl::finish() {
     record.digest = stage_.digest.value();
     record.findings = all_findings();
     record.checks = all_checks();
-    for (const Finding& finding : record.findings) {
-        if (record.verdict != Verdict::Fail) record.verdict = finding.verdict;
-    }
     return record;
 }
 

@@ -37,14 +37,6 @@ std::string doubt_about(const FigureLimit& limit, const MeasuredRun& run) {
 
 }  // namespace
 
-FigureValues values_for_limits_of_variants(const MeasuredRun& run) {
-    FigureValues values;
-    for (const FigureLimit& limit : limits_of_variants(run.setup)) {
-        if (doubt_about(limit, run).empty()) values[limit.text] = run.figures.at(limit.figure);
-    }
-    return values;
-}
-
 FigureValues judge_limits(const MeasuredRun& run, Findings& findings, Checks& checks) {
     FigureValues for_others;
     for (const FigureLimit& limit : figure_limits_of(run.setup)) {

@@ -18,8 +18,5 @@ struct MeasuredRun {
 };
 // Requires that the faults of the run have ended. Returns RunRecord::figures.
 FigureValues judge_limits(const MeasuredRun& run, Findings& findings, Checks& checks);
-// More of RunRecord::figures. The limits of variants never change the verdict of this run, so it
-// leaves out the values that it doubts. That depends on the limit, so the key is the limit's text.
-FigureValues values_for_limits_of_variants(const MeasuredRun& run);
 
 }  // namespace wavetank

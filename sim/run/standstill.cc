@@ -42,7 +42,7 @@ void blame_deadlock(World& world, std::vector<Finding>& findings) {
     for (Finding& finding : findings) {
         const RuleKind kind = kind_of(finding.oracle);
         const bool waits = kind == RuleKind::Liveness || kind == RuleKind::Expectation;
-        if (finding.verdict != Verdict::Fail || !waits) continue;
+        if (finding.verdict() != Verdict::Fail || !waits) continue;
         for (uint32_t i = 0; i < world.servers(); ++i) {
             const std::string why = world.node(i).deadlock();
             if (why.empty() || why.front() == '\n') continue;

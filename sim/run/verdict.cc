@@ -39,23 +39,22 @@ void add_checks_of(const SystemLibrary* library, RunRecord* record) {
         const Check check{printable(all[i].what), printable(because == nullptr ? "" : because),
                           because != nullptr};
         if (std::ranges::count(record->checks, check) == 0) record->checks.push_back(check);
-        if (because == nullptr || record->verdict != Verdict::Fail) continue;
+        if (because == nullptr || record->verdict() != Verdict::Fail) continue;
         if (all[i].effect == WT_MAY_EXPLAIN_FAILURE) {
             Finding& failure = record->findings.front();
             failure.facts.push_back({"note", check.missing_because, failure.event});
         } else if (all[i].effect == WT_VOIDS_FAILURE) {
             const Finding failure = record->findings.front();
             std::erase_if(record->findings,
-                          [](const Finding& each) { return each.verdict == Verdict::Fail; });
+                          [](const Finding& each) { return each.verdict() == Verdict::Fail; });
             record->findings.insert(
                 record->findings.begin(),
                 Finding{.oracle = std::string(kJudgementRule),
-                        .verdict = Verdict::Unknown,
+                        .kind = Finding::Kind::Doubt,
                         .message = check.missing_because + "\nthe run has ended with: " +
                                    failure.message.substr(0, failure.message.find('\n')),
                         .at = failure.at,
                         .event = failure.event});
-            record->verdict = Verdict::Unknown;
             record->timeline.reset();
         }
     }
@@ -99,7 +98,7 @@ bool Simulation::Impl::decide_by_log() {
     Setup again = setup_;
     again.judged_by_log = true;
     for (const Finding& finding : run_simulation(again, seed_).findings) {
-        if (finding.verdict != Verdict::Unknown && kind_of(finding.oracle) == RuleKind::Safety) {
+        if (finding.verdict() != Verdict::Unknown && kind_of(finding.oracle) == RuleKind::Safety) {
             findings_.report(finding.oracle, finding.message, finding.facts);
         }
     }
@@ -254,9 +253,8 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
     const MeasuredRun run{setup_, meter_, figures, timing_};
     const bool is_whole =
         phase_ == Phase::Over && !cut_short_ && !findings_.ends_run() && !timeline_.is_cut_short();
-    if (is_whole) record->figures = values_for_limits_of_variants(run);
     if (limits_are_for_variants(setup_)) {
-        checks.skipped("the limits in the variants", "only 'wavetank measure' runs variants");
+        checks.skipped(kCheckOfLimits, "a single run cannot judge them");
     } else if (!is_whole) {
         checks.skipped("limits of figures", "the run was stopped early");
         if (findings_.kept().empty() && !findings_.known().empty())
@@ -264,7 +262,7 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
                 kJudgementRule,
                 "the limits cannot be judged: a known failure has ended the run early");
     } else {
-        record->figures.merge(judge_limits(run, findings_, checks));
+        record->figures = judge_limits(run, findings_, checks);
         const auto broken = std::ranges::find(findings_.kept(), kLimitRule, &Finding::oracle);
         if (broken != findings_.kept().end())
             record->timeline = timeline_.with_broken_limit(setup_.story, broken->message);
@@ -281,21 +279,23 @@ void Simulation::Impl::record_notes(RunRecord* record) {
     if (!record->has_account) return;
     effects_.stop();
     if (nemesis_time_.has_served_nobody(setup_)) {
-        record->remarks.emplace_back("nemesis: no client was served for over 90 % of its time");
         constexpr uint64_t kFirstElectionsMax = 3;
-        record->remark_keys.emplace_back(nemesis_time_.elections_won > kFirstElectionsMax
-                                             ? kKeyOfUnservedWithElections
-                                             : kKeyOfUnserved);
+        const bool has_elected = nemesis_time_.elections_won > kFirstElectionsMax;
+        record->unmet.push_back({RequirementKind::Advice,
+                                 has_elected ? kKeyOfUnservedWithElections : kKeyOfUnserved,
+                                 "nemesis: no client was served for over 90 % of its time"});
     }
     for (const auto& [key, entry] : world_.pending_notes().entries()) {
         if (entry.is_done()) continue;
-        if (key.first == PendingNotes::Kind::RandomFault) {
-            record->idle_random_faults.push_back(entry.note());
-            continue;
-        }
-        record->remarks.push_back(entry.note());
-        record->remark_keys.push_back(
-            fmt::format("{}.{}", static_cast<int>(key.first), key.second));
+        using Kind = PendingNotes::Kind;
+        const bool is_fault = key.first == Kind::RandomFault;
+        record->unmet.push_back(
+            {is_fault                      ? RequirementKind::Fault
+             : key.first == Kind::Settings ? RequirementKind::Setting
+             : key.first <= Kind::Watches  ? RequirementKind::Operation
+                                           : RequirementKind::Step,
+             fmt::format("{}.{}", static_cast<int>(key.first), key.second),
+             (is_fault ? "nemesis: no run had a fault of the kind " : "") + entry.note()});
     }
 }
 
@@ -307,7 +307,6 @@ RunRecord Simulation::Impl::finish() {
     judge_figures(&record);
     record.scenario = setup_.name;
     record.seed = seed_;
-    record.verdict = findings_.verdict();
     if (options_.faults != nullptr) *options_.faults = fault_log_.steps();
     record.findings = findings_.kept();
     blame_deadlock(world_, record.findings);

@@ -4,17 +4,6 @@
 #include <algorithm>
 
 namespace wavetank {
-namespace {
-
-std::vector<FigureLimit> parsed_limits(const std::vector<std::string>& texts, const Setup& setup) {
-    std::vector<FigureLimit> limits;
-    limits.reserve(texts.size());
-    for (const std::string& text : texts)
-        limits.push_back(parse_figure_limit(text, figures_of_steps(setup)).value());
-    return limits;
-}
-
-}  // namespace
 
 StepFigure figure_of(const MeasureFigure& measure) {
     return {measure.name, !measure.question ? "ms" : measure.is_share ? "%" : ""};
@@ -32,22 +21,16 @@ StepFigures figures_of_steps(const Setup& setup) {
 }
 
 std::vector<FigureLimit> figure_limits_of(const Setup& setup) {
-    return parsed_limits(setup.measure.limits, setup);
+    std::vector<FigureLimit> limits;
+    limits.reserve(setup.measure.limits.size());
+    for (const std::string& text : setup.measure.limits)
+        limits.push_back(parse_figure_limit(text, figures_of_steps(setup)).value());
+    return limits;
 }
 
 bool limits_are_for_variants(const Setup& setup) {
     const auto is_this = [](const MeasureSetup::Variant& each) { return each.settings.empty(); };
     return !setup.measure.variants.empty() && std::ranges::none_of(setup.measure.variants, is_this);
-}
-
-std::vector<FigureLimit> limits_of_variants(const Setup& setup) {
-    if (limits_are_for_variants(setup)) return figure_limits_of(setup);
-    std::vector<std::string> texts = setup.measure.limits_of_removed_variants;
-    // `shrink` may have removed the step that measures the figure.
-    std::erase_if(texts, [&](const std::string& text) {
-        return !parse_figure_limit(text, figures_of_steps(setup)).ok();
-    });
-    return parsed_limits(texts, setup);
 }
 
 std::string doubt_about_latency(const FigureLimit& limit, const FigureValues& values,

@@ -16,8 +16,6 @@ StepFigures figures_of_steps(const Setup& setup);
 std::vector<FigureLimit> figure_limits_of(const Setup& setup);
 // True if the limits are those of variants, and this setup is none of them.
 bool limits_are_for_variants(const Setup& setup);
-// The limits that this setup need not meet.
-std::vector<FigureLimit> limits_of_variants(const Setup& setup);
 
 // Why the latencies cannot show that this limit holds: operations were given up before they could
 // break it. Otherwise empty.

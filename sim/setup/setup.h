@@ -90,11 +90,6 @@ struct MeasureSetup {
     std::vector<std::string> figures;  // for parse_figure_choice (sim/figures/figures.h)
     std::vector<std::string> limits;   // for parse_figure_limit
     std::vector<Variant> variants;
-    // Those that have left `limits` with their variants, because a command gave its own limits.
-    std::vector<std::string> limits_of_removed_variants;
-
-    // True if the limits are for `seeds` seeds. Otherwise they are for whichever seeds are run.
-    bool has_own_seeds() const { return seeds != MeasureSetup().seeds; }
 };
 
 struct Setup {

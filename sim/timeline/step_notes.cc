@@ -103,10 +103,10 @@ void StepNotes::add_remarks(std::span<const PlannedRound> rounds, TimelineEviden
         if (!noted.insert(round.number).second) continue;
         const bool is_whole = round.form == CheckForm::Measure ||
                               std::ranges::count(questions_of(*round.step), round.question) > 0;
-        record->remarks.push_back(fmt::format(
+        std::string why = fmt::format(
             "{}{}: {}", place_in_file(*round.step),
-            is_whole ? "" : ", in its part \"" + brief_words(*round.question) + "\"", round.note));
-        record->remark_keys.push_back(remark_key_of(check));
+            is_whole ? "" : ", in its part \"" + brief_words(*round.question) + "\"", round.note);
+        record->unmet.push_back({RequirementKind::Step, remark_key_of(check), std::move(why)});
     }
 }
 

@@ -19,10 +19,9 @@ namespace {
 
 void add_unknown(const std::string& why, RunRecord* record) {
     record->findings.push_back({.oracle = std::string(kJudgementRule),
-                                .verdict = Verdict::Unknown,
+                                .kind = Finding::Kind::Doubt,
                                 .message = why,
                                 .at = record->ended});
-    if (record->verdict == Verdict::Pass) record->verdict = Verdict::Unknown;
 }
 
 // A replay ends with its first finding, also with a known one.
@@ -37,14 +36,10 @@ void add_replay(const RunRecord& replay, const std::vector<KnownFailure>& known,
         const auto covers = [&](const KnownFailure& each) {
             return each.covers(finding.oracle, finding.message);
         };
-        if (finding.verdict == Verdict::Fail && std::ranges::any_of(known, covers)) {
-            finding.verdict = Verdict::Pass;
+        if (finding.verdict() == Verdict::Fail && std::ranges::any_of(known, covers)) {
+            finding.kind = Finding::Kind::Known;
             record->checks.push_back(
                 {"the rest of the recordings", "a known failure has ended their replay"});
-        }
-        if (finding.verdict == Verdict::Fail ||
-            (finding.verdict == Verdict::Unknown && record->verdict == Verdict::Pass)) {
-            record->verdict = finding.verdict;
         }
         place = std::next(record->findings.insert(place, std::move(finding)));
     }
@@ -58,7 +53,7 @@ void judge_recordings(const std::string& folder, const Setup& setup, const Build
     const OneRun run = engine.value().the_run();
     const RunRecord replay = run.engine.run(run.setup, run.seed, {}, {}).record;
     add_replay(replay, setup.known_failures, record);
-    if (replay.verdict != Verdict::Fail || record->findings.front().verdict != Verdict::Fail)
+    if (replay.verdict() != Verdict::Fail || record->findings.front().verdict() != Verdict::Fail)
         return;
     record->story = run.engine.story(run.setup, run.seed, replay.findings.front());
 }
@@ -122,7 +117,7 @@ StoppedRun RealEngine::run(const Setup& setup, uint64_t seed, const RunOptions& 
     } else if (!out.out_of_time && setup.oracles) {
         judge_recordings(kept, setup, build_, &out.record);
     }
-    if (out.record.verdict == Verdict::Pass && !out.out_of_time)
+    if (out.record.verdict() == Verdict::Pass && !out.out_of_time)
         std::filesystem::remove_all(kept, ignored);
     return out;
 }

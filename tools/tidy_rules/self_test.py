@@ -84,6 +84,8 @@ BANNED_LINES = [
 ]
 
 CASES = [banned_case(line) for line in BANNED_LINES] + [
+    Case("one_judge", "core/tcp/tcp.cc:3",
+         {"core/tcp/tcp.cc": SOURCE + "bool ok = seen == Verdict::Pass;\nauto is = Verdict::Pass;\n"}),
     Case("layers", "sim/kernel/kernel.h:3",
          {"sim/kernel/kernel.h": HEADER + '#include "core/wire/wire.h"\n'}),
     Case("layers", "sim/kernel/kernel.h:3",

@@ -19,6 +19,15 @@ ONE_WAY = [(re.compile(pattern), instead) for pattern, instead in [
 OWN_SYSTEM_CALLS = ("core/process/", "core/storage/sqlite/", "scenarios/systems/")
 
 
+# A verdict that is not compared, and is no member's default other than PASS.
+MADE_VERDICT = re.compile(r"([=!]= |case |^ *Verdict \w+ = (?!Verdict::Pass))?Verdict::(Pass|Fail|Unknown)")
+TALLY = ("reports/tally.cc", "sim/record/verdict.cc")
+# These judge no scenario: histories, benchmarks and torture, or they read another program's verdict.
+OTHER_JUDGES = ("reports/export/judged_histories.cc", "tools/real/torture/", "tools/wavetank/load/",
+                "tools/wavetank/simulate/check_history_command.cc",
+                "tools/wavetank/simulate/bisect_command.cc",
+                "tools/wavetank/simulate/diff_command.cc")
+
 DETERMINISTIC = ("core/", "sim/")
 # These use the real network and the real clock.
 EXEMPT = ("core/tcp/", "core/http/", "core/discovery/", "core/applications/election/",
@@ -59,6 +68,18 @@ def function_size(repository):
                 yield file.finding(function.first_line, "function_size",
                                    f"{function.name}: {function.lines} lines, "
                                    f"over {FUNCTION_LINES_MAX}")
+
+
+def one_judge(repository):
+    """Only the tally makes a verdict."""
+    for file in repository.cpp:
+        if file.in_test or file.path.startswith(TALLY + OTHER_JUDGES):
+            continue
+        code = re.sub(r"([=!]=)\s+(?=Verdict)", lambda m: m[0][2:] + m[1] + " ", file.code)
+        for number, line in enumerate(code.splitlines(), 1):
+            if any(not match[1] for match in MADE_VERDICT.finditer(line)):
+                yield file.finding(number, "one_judge",
+                                   "report a finding or a requirement; reports/tally.h judges them")
 
 
 def is_libc_call(line, match):
@@ -154,5 +175,5 @@ def absolute_path(repository):
                 yield file.finding(number, "absolute_path", f"{match[0]} is a place on one machine")
 
 
-RULES = [function_size, folder_size, banned, one_way, typed_options, opening, unfinished,
+RULES = [function_size, folder_size, banned, one_way, one_judge, typed_options, opening, unfinished,
          absolute_path]

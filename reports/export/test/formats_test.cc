@@ -34,7 +34,6 @@ std::string written(const char* format, const Finding& finding = {}, const char*
     RunEntry entry{.file = "paused.textproto", .selection = "", .record = {}, .wall = {}};
     entry.record.scenario = name;
     if (finding.event > 0) {
-        entry.record.verdict = Verdict::Fail;
         entry.record.findings = {finding};
     }
     const std::vector<StoryStep> story = steps_of(recorder.all(), nullptr);

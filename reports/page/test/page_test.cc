@@ -38,7 +38,6 @@ struct Example {
         finding.facts = {{"server 1", "commits entry 5", 20, {.servers = {ServerId(1)}}}};
         finding.subject = {.servers = {ServerId(1)}, .indexes = {LogIndex(5)}, .terms = {}};
         entry.file = "x.textproto";
-        entry.record.verdict = Verdict::Fail;
         entry.record.findings = {finding};
         story = {{.fact = {"server 2", "leads", 10}, .places = {{10, ServerId(2)}}},
                  {.fact = {"server 1", "was long ago", 1}, .places = {{1, ServerId(1)}}}};
@@ -84,7 +83,6 @@ TEST(PageData, WantsLatenciesOnlyForAFailureOfTime) {
 
 TEST(PageData, OfARunThatPassedHasNoFinding) {
     Example example;
-    example.entry.record.verdict = Verdict::Pass;
     example.entry.record.findings.clear();
     const json data = example.data();
     EXPECT_TRUE(data["finding"].is_null());

@@ -161,7 +161,7 @@ TEST(Swarm, WaitsForASnapshotFullOfRequestIds) {
     ASSERT_EQ(setup.options.snapshot_piece_bytes, 16U);
     EXPECT_FALSE(setup.liveness.caught_up_within);
     const RunRecord record = run_simulation(setup, 768'840'354);
-    EXPECT_EQ(record.verdict, Verdict::Pass);
+    EXPECT_EQ(record.verdict(), Verdict::Pass);
     EXPECT_GT(record.ended, Instant{} + setup.duration + recovery_limits(setup).caught_up_within);
 }
 

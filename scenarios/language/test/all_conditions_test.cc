@@ -189,18 +189,18 @@ TEST(AllConditions, TheResultRemarksIfNobodyWasAsked) {
         {kThirdDown, "server { target { followers: true } is: UP }"}};
     for (const auto& [before, condition] : vacuous) {
         SCOPED_TRACE(condition);
-        EXPECT_THAT(run_shorthand(before + asking(condition)).remarks,
+        EXPECT_THAT(unmet_in(run_shorthand(before + asking(condition))),
                     ElementsAre(HasSubstr("(asked): ")));
         const std::string allowed = condition + " may_be_nobody: true";
-        EXPECT_THAT(run_shorthand(before + asking(allowed)).remarks, IsEmpty());
+        EXPECT_THAT(unmet_in(run_shorthand(before + asking(allowed))), IsEmpty());
     }
-    EXPECT_THAT(run_shorthand(kWritten + asking("caught_up: true")).remarks, IsEmpty());
-    EXPECT_THAT(run_shorthand(kThirdDown + "when { caught_up: true }").remarks,
+    EXPECT_THAT(unmet_in(run_shorthand(kWritten + asking("caught_up: true"))), IsEmpty());
+    EXPECT_THAT(unmet_in(run_shorthand(kThirdDown + "when { caught_up: true }")),
                 ElementsAre(HasSubstr("CAUGHT_UP")));
     const std::string never =
         kThirdDown + "always { holds { server { @3 is_not: LEADER } } }" + kSettle;
-    EXPECT_THAT(run_shorthand(never + "wait {}").remarks, ElementsAre(HasSubstr("were down")));
-    EXPECT_THAT(run_shorthand(never + "restart { @3 }").remarks, IsEmpty());
+    EXPECT_THAT(unmet_in(run_shorthand(never + "wait {}")), ElementsAre(HasSubstr("were down")));
+    EXPECT_THAT(unmet_in(run_shorthand(never + "restart { @3 }")), IsEmpty());
 }
 
 TEST(OutageBound, CoversItsWholeSpanAndNoMore) {

@@ -105,14 +105,14 @@ TEST(AllFaults, ActOrSayThatTheyDidNot) {
         const auto setup = setup_of_text(from_shorthand(each.before + step + each.consequence));
         const RunRecord acted = run_simulation(setup, 1);
         EXPECT_EQ(outcome_of(acted), "pass");
-        EXPECT_THAT(acted.remarks, Not(Contains(HasSubstr("(act)"))));
+        EXPECT_THAT(unmet_in(acted), Not(Contains(HasSubstr("(act)"))));
         EXPECT_THAT(step_warnings(setup), IsEmpty());
         const RunRecord without = run_shorthand(each.before + each.consequence);
         EXPECT_TRUE(without.verdict == Verdict::Fail && without.timeline.has_value());
         if (each.idle_after.empty()) continue;
         const RunRecord idle = run_shorthand(each.idle_after + step + "after: '1s' wait {}");
         if (idle.verdict == Verdict::Pass) {
-            EXPECT_THAT(idle.remarks, Contains(HasSubstr("(act): the step had no effect")));
+            EXPECT_THAT(unmet_in(idle), Contains(HasSubstr("(act): the step had no effect")));
         } else {
             EXPECT_THAT(outcome_of(idle), testing::StartsWith("act: "));
         }
@@ -145,11 +145,11 @@ TEST(AllFaults, EachRandomOneActsOrIsNamed) {
             return run_simulation(setup_of_text(from_shorthand(file + steps)), 1,
                                   {.faults = &faults});
         };
-        EXPECT_THAT(run("at: '2s' wait {}").idle_random_faults, IsEmpty());
+        EXPECT_THAT(unmet_in(run("at: '2s' wait {}"), true), IsEmpty());
         EXPECT_FALSE(faults.empty());
-        std::vector<std::string> idle = run("stop_nemesis {}; at: '1s' wait {}").idle_random_faults;
-        if (kind == "ambush") std::erase(idle, "pause");
-        EXPECT_THAT(idle, ElementsAre(kind));
+        const auto idle = unmet_in(run("stop_nemesis {}; at: '1s' wait {}"), true);
+        EXPECT_THAT(idle, Contains(HasSubstr("of the kind " + kind)));
+        EXPECT_EQ(idle.size(), kind == "ambush" ? 2U : 1U);  // an ambush is a pause
         EXPECT_TRUE(faults.empty());
     }
 }
@@ -192,10 +192,10 @@ TEST(AllFaults, HeldMessagesActOnlyIfTheyArrive) {
 
 TEST(AllFaults, OneThatTheRecoveryEndsEarlyIsNamed) {
     const std::string crash = kBusy + "crash { @3 restart_after: '1s' }; ";
-    EXPECT_THAT(run_shorthand(crash + "after: '900ms' wait {}").remarks,
+    EXPECT_THAT(unmet_in(run_shorthand(crash + "after: '900ms' wait {}")),
                 ElementsAre(HasSubstr("before its 1s")));
-    EXPECT_THAT(run_shorthand(crash + "after: '1s' wait {}").remarks, IsEmpty());
-    EXPECT_THAT(run_shorthand(crash + "restart { @3 }").remarks, IsEmpty());
+    EXPECT_THAT(unmet_in(run_shorthand(crash + "after: '1s' wait {}")), IsEmpty());
+    EXPECT_THAT(unmet_in(run_shorthand(crash + "restart { @3 }")), IsEmpty());
 }
 
 TEST(Campaign, TheChosenServerWinsWithAnySeed) {

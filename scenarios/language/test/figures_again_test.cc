@@ -106,7 +106,7 @@ TEST(FiguresAgain, AgreeWithRunAndMeasure) {
         Simulation simulation(setup, seed, {.trace = &seen, .figures = &figures});
         simulation.run_until(UINT64_MAX);
         const RunRecord record = simulation.finish();
-        ASSERT_EQ(record.verdict, Verdict::Pass);
+        ASSERT_EQ(record.verdict(), Verdict::Pass);
         const auto time_of = [&](const char* name) {
             return nanoseconds(static_cast<int64_t>(figures.at(name).mean()));
         };

@@ -26,7 +26,7 @@ RunRecord run_with(const std::string& text) {
 }
 void expect_unknown(const std::string& text, const char* reason) {
     const RunRecord record = run_with(text);
-    EXPECT_EQ(record.verdict, Verdict::Unknown) << text;
+    EXPECT_EQ(record.verdict(), Verdict::Unknown) << text;
     EXPECT_THAT(outcome_of(record), AllOf(StartsWith("line 2: "), HasSubstr(reason)));
 }
 
@@ -41,7 +41,7 @@ TEST(IdleFaults, AMessageFaultThatHappensPasses) {
     for (int number = 1; number <= 10; ++number) {
         const RunRecord record = run_with("message_fault { from: 1 to: 2 fate: CORRUPTED number: " +
                                           std::to_string(number) + "}");
-        EXPECT_EQ(record.verdict == Verdict::Pass, record.corrupted == 1) << number;
+        EXPECT_EQ(record.verdict() == Verdict::Pass, record.corrupted == 1) << number;
         corrupted += static_cast<int>(record.corrupted);
     }
     EXPECT_GT(corrupted, 0);

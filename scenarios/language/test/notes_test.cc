@@ -224,7 +224,7 @@ TEST(Notes, AgreeWithControlRuns) {
         const RunRecord real = run_shorthand(drawn.real, seed);
         if (real.verdict != Verdict::Pass) continue;
         const bool needs_no_server = run_shorthand(drawn.control, seed).verdict == Verdict::Pass;
-        EXPECT_EQ(testing::Matches(testing::Contains(HasSubstr("(claim)")))(real.remarks),
+        EXPECT_EQ(testing::Matches(testing::Contains(HasSubstr("(claim)")))(unmet_in(real)),
                   needs_no_server)
             << "seed " << seed << ": " << drawn.real;
         ++(needs_no_server ? idle : tested);

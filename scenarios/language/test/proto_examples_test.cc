@@ -300,7 +300,7 @@ TEST(ProtoExamples, EveryActionHasOneThatTakesEffect) {
         FigureValues figures;
         const RunRecord record =
             run_simulation(setup.value(), 1, {.trace = &with, .figures = &figures});
-        EXPECT_EQ(record.verdict, Verdict::Pass)
+        EXPECT_EQ(record.verdict(), Verdict::Pass)
             << (record.findings.empty() ? "" : record.findings[0].message);
 
         take_out(example.action, &setup.value());

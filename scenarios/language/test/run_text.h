@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "reports/scenario_notes.h"
+#include "reports/unmet_in_runs.h"
 #include "scenarios/language/parse.h"
 #include "sim/run/simulation.h"
 
@@ -27,22 +27,31 @@ inline Setup setup_of_text(const std::string& text) {
 
 // "pass", or the message of the first finding.
 inline std::string outcome_of(const RunRecord& record) {
-    return record.verdict == Verdict::Pass ? "pass" : record.findings.at(0).message;
+    return record.verdict() == Verdict::Pass ? "pass" : record.findings.at(0).message;
 }
 inline std::string outcome_of_text(const std::string& text) {
     return outcome_of(run_simulation(setup_of_text(text), 1));
 }
 
+// The words of what it has not done: of its random faults, or of everything else.
+inline std::vector<std::string> unmet_in(const RunRecord& record, bool of_faults = false) {
+    std::vector<std::string> words;
+    for (const Unmet& unmet : record.unmet) {
+        if ((unmet.kind == RequirementKind::Fault) == of_faults) words.push_back(unmet.why);
+    }
+    return words;
+}
+
 // The same for the seeds from 1 on. If all pass, but have notes: a line "NOTE ..." for each.
 inline std::string result_of_seeds(const Setup& setup, uint64_t seeds) {
-    ScenarioNotes of_all;
+    UnmetInRuns of_all;
     for (uint64_t seed = 1; seed <= seeds; ++seed) {
         const RunRecord record = run_simulation(setup, seed);
-        if (record.verdict != Verdict::Pass) return outcome_of(record);
+        if (record.verdict() != Verdict::Pass) return outcome_of(record);
         of_all.add(record);
     }
     std::string notes;
-    for (const std::string& line : of_all.lines()) notes += "NOTE " + line + "\n";
+    for (const Unmet& unmet : of_all.all()) notes += "NOTE " + unmet.why + "\n";
     return notes.empty() ? "pass" : notes;
 }
 

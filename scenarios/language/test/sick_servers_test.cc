@@ -67,7 +67,7 @@ Duration p99_of_outage(const Setup& setup, uint64_t seeds) {
     std::vector<Duration> outages;
     for (uint64_t seed = 1; seed <= seeds; ++seed) {
         const RunRecord record = run_simulation(setup, seed);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << "seed " << seed;
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << "seed " << seed;
         outages.push_back(record.longest_outage);
     }
     std::ranges::sort(outages);

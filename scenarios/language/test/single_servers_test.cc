@@ -137,7 +137,7 @@ TEST(ServerConditions, WhatCannotBeJudgedIsNoPass) {
     setup.workload.commands = {"1 push {unique}"};
     setup.workload.for_key_value = false;
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Unknown);
+    EXPECT_EQ(record.verdict(), Verdict::Unknown);
     EXPECT_THAT(outcome_of(record), HasSubstr("the key-value store (line 2)"));
 }
 

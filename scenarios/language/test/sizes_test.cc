@@ -80,7 +80,7 @@ TEST(Sizes, FaultsWithoutAPauseAreNoFailureOfTheServers) {
         run_simulation(setup_of_text(R"(nemesis { interval { constant: "0s" } crash_leader: 1 }
                          step { at: "1s" wait {} })"),
                        1);
-    EXPECT_EQ(record.verdict, Verdict::Unknown);
+    EXPECT_EQ(record.verdict(), Verdict::Unknown);
     EXPECT_THAT(outcome_of(record), HasSubstr("the time stands still"));
 }
 

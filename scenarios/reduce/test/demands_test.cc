@@ -19,8 +19,7 @@ Setup scenario(const std::string& text) {
 // Whether `smaller` may replace `original`, which has failed this oracle.
 bool allowed(const std::string& original, const std::string& smaller,
              const std::string& oracle = "timeline") {
-    RunRecord failure{.verdict = Verdict::Fail,
-                      .findings = {{.oracle = oracle, .verdict = Verdict::Fail}}};
+    RunRecord failure{.findings = {{.oracle = oracle}}};
     failure.events = 900;
     return demands_no_more_than(scenario(original), failure)(scenario(smaller));
 }

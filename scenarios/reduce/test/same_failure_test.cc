@@ -43,14 +43,13 @@ TEST(SameFailure, TheReasonStaysButNotItsServers) {
 }
 
 TEST(SameFailure, AnOracleKeepsItsSiteAndItsVerdict) {
-    const auto record = [](Verdict verdict, const char* site) {
-        return RunRecord{.verdict = verdict,
-                         .findings = {{.oracle = "answers", .verdict = verdict, .site = site}}};
+    const auto record = [](Finding::Kind kind, const char* site) {
+        return RunRecord{.findings = {{.oracle = "answers", .kind = kind, .site = site}}};
     };
-    const SameFailure failure(record(Verdict::Fail, "one"));
-    EXPECT_TRUE(failure.matches(record(Verdict::Fail, "one")));
-    EXPECT_FALSE(failure.matches(record(Verdict::Fail, "another")));
-    EXPECT_FALSE(failure.matches(record(Verdict::Unknown, "one")));
+    const SameFailure failure(record(Finding::Kind::Violation, "one"));
+    EXPECT_TRUE(failure.matches(record(Finding::Kind::Violation, "one")));
+    EXPECT_FALSE(failure.matches(record(Finding::Kind::Violation, "another")));
+    EXPECT_FALSE(failure.matches(record(Finding::Kind::Doubt, "one")));
 }
 
 }  // namespace

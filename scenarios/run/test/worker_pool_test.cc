@@ -51,7 +51,6 @@ RunOfPool run_of(const TaskResult& result) {
         return run;
     }
     run.record.findings = {finding_of(std::get<ProcessEnd>(result.result))};
-    run.record.verdict = run.record.findings[0].verdict;
     return run;
 }
 
@@ -110,7 +109,7 @@ void expect_failure(const PoolRun& run, uint64_t seed, const std::string& oracle
                     const std::string& part) {
     ASSERT_TRUE(run.results.contains(seed));
     const RunRecord& record = run.results.at(seed).record;
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     ASSERT_EQ(record.findings.size(), 1u);
     EXPECT_EQ(record.findings[0].oracle, oracle);
     EXPECT_THAT(record.findings[0].message, HasSubstr(part));
@@ -120,7 +119,7 @@ void expect_others_passed(const PoolRun& run, uint64_t count, std::size_t deaths
     EXPECT_EQ(run.results.size(), count);
     std::size_t failed = 0;
     for (const auto& [seed, result] : run.results) {
-        if (result.record.verdict != Verdict::Pass)
+        if (result.record.verdict() != Verdict::Pass)
             ++failed;
         else
             EXPECT_EQ(result.record.digest, seed * 3);
@@ -278,7 +277,7 @@ TEST(WorkerPool, ExitIsACrashButAKillIsNot) {
     });
     expect_others_passed(run, 20, 2);
     expect_failure(run, 3, "crash", "exited with status 7");
-    EXPECT_EQ(run.results.at(8).record.verdict, Verdict::Unknown);
+    EXPECT_EQ(run.results.at(8).record.verdict(), Verdict::Unknown);
     EXPECT_THAT(run.results.at(8).record.findings[0].message, HasSubstr("signal 9"));
 }
 
@@ -316,7 +315,7 @@ TEST(WorkerPool, TimeWithoutACpuMakesNoHang) {
         progress.stage = RunStage::Events;
         std::raise(SIGSTOP);
     });
-    EXPECT_EQ(finding.verdict, Verdict::Unknown);
+    EXPECT_EQ(finding.verdict(), Verdict::Unknown);
     EXPECT_EQ(end_of(finding), RunEnd::Timeout);
 }
 
@@ -326,14 +325,14 @@ TEST(WorkerPool, SlowChecksAreNoHang) {
         progress.stage = RunStage::Checks;
         while (true) ::pause();
     });
-    EXPECT_EQ(finding.verdict, Verdict::Unknown);
+    EXPECT_EQ(finding.verdict(), Verdict::Unknown);
     EXPECT_THAT(finding.message, HasSubstr("90 events"));
 }
 
 TEST(WorkerPool, LackOfMemoryIsNoCrash) {
     // As `new` does when it gets no memory. Sanitizers would end the process before that.
     const Finding finding = end_of({}, [](RunProgress&) { std::get_new_handler()(); });
-    EXPECT_EQ(finding.verdict, Verdict::Unknown);
+    EXPECT_EQ(finding.verdict(), Verdict::Unknown);
     EXPECT_EQ(end_of(finding), RunEnd::Memory);
 }
 

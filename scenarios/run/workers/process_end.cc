@@ -124,7 +124,6 @@ std::string site_of_crash(const ProcessEnd& end) {
 Finding failure_of(const ProcessEnd& end, std::string_view oracle, std::string site,
                    const std::string& message) {
     Finding finding{.oracle = std::string(oracle),
-                    .verdict = Verdict::Fail,
                     .message = message,
                     .event = end.stage == RunStage::Events ? end.events : 0,
                     .site = std::move(site)};
@@ -231,7 +230,7 @@ Finding finding_of(const ProcessEnd& end) {
     ProcessEnd plain = end;
     plain.output = without_reasons_of_adapter(end.output);
     Finding finding = plain_finding_of(plain);
-    if (finding.verdict != Verdict::Fail) return finding;
+    if (finding.verdict() != Verdict::Fail) return finding;
     for (const std::string_view line : lines_of(end.output)) {
         if (line.starts_with(kStops)) {
             return limit_finding(RunEnd::Stopped, std::string(line.substr(kStops.size())));

@@ -157,10 +157,10 @@ TEST(Sabotage, NoSystemPassesThatDropsAKindOfAnswer) {
         const auto [control, is_new] = controls.try_emplace(seed, "", When::Always);
         if (is_new) {
             const RunRecord record = run_simulation(setup, seed, {.answers = &control->second});
-            EXPECT_EQ(record.verdict, Verdict::Pass) << record.findings.at(0).message;
+            EXPECT_EQ(record.verdict(), Verdict::Pass) << record.findings.at(0).message;
         }
         Saboteur saboteur(kind, when);
-        return run_simulation(setup, seed, {.answers = &saboteur}).verdict == Verdict::Fail;
+        return run_simulation(setup, seed, {.answers = &saboteur}).verdict() == Verdict::Fail;
     };
     int cases = 0;
     for (const std::string& kind : kinds_in_the_code(setup)) {

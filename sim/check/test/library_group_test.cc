@@ -397,7 +397,7 @@ TEST_F(LibraryGroupTest, TheFirstStepAndItsHarmCanBothBeKnown) {
     commit(1, {1});
     show(3, {.term = 2, .role = Role::Leader, .log = {2}});
     show(3, {.term = 2, .log = {2}, .commit = 1});
-    EXPECT_EQ(findings_.verdict(), Verdict::Pass);
+    EXPECT_TRUE(findings_.kept().empty());
     show(2, {.term = 2, .log = {2}, .commit = 1});
     EXPECT_THAT(found(), testing::Contains(testing::HasSubstr("server 2 commits another entry")));
 }

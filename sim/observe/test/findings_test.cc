@@ -25,9 +25,9 @@ TEST(Findings, WithoutConformanceOnlyItsRulesAreIgnored) {
     Findings findings;
     findings.ignore_conformance();
     findings.report(kHeartbeats, std::string("late"));
-    EXPECT_EQ(findings.verdict(), Verdict::Pass);
+    EXPECT_TRUE(findings.kept().empty());
     findings.report(kLogSearch, std::string("stuck"));
-    EXPECT_EQ(findings.verdict(), Verdict::Fail);
+    EXPECT_EQ(findings.kept().at(0).kind, Finding::Kind::Violation);
 }
 
 TEST(Findings, TheSiteDoesNotDependOnTheWords) {

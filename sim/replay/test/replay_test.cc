@@ -48,7 +48,7 @@ class ReplayTest : public testing::Test, protected RecordedCluster {
         return replay.finish();
     }
     static std::string said(const RunRecord& record) {
-        std::string verdict = name_of(record.verdict);
+        std::string verdict = name_of(record.verdict());
         if (record.findings.empty()) return verdict;
         return verdict + ", " + record.findings[0].oracle + ": " + record.findings[0].message;
     }

@@ -106,7 +106,7 @@ TEST(ClientRules, APauseOfZeroIsAPause) {
     setup.client_network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(1)};
     setup.workload.backoff = {};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass)
+    EXPECT_EQ(record.verdict(), Verdict::Pass)
         << (record.findings.empty() ? "no findings" : record.findings[0].message);
 }
 

@@ -36,7 +36,7 @@ TEST(DiskLimit, WithinItServersAreReplacedAndLivenessIsOwed) {
     for (const DiskChangeKind kind :
          {DiskChangeKind::Rot, DiskChangeKind::RollBack, DiskChangeKind::Lose}) {
         const RunRecord record = run_simulation(setup_with(kind, {2}), 3);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << oracle_of(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << oracle_of(record);
         EXPECT_GE(record.changes_done, 2u) << "removed and added again";
     }
 }
@@ -56,7 +56,7 @@ TEST(DiskLimit, DataThatTheStorageLosesIsAFindingOfRecovery) {
         EXPECT_EQ(oracle_of(run_simulation(setup, seed)), "none");
         setup.disk.powersafe_overwrite = false;
         const RunRecord record = run_simulation(setup, seed);
-        if (record.verdict == Verdict::Fail) findings.push_back(record.findings[0]);
+        if (record.verdict() == Verdict::Fail) findings.push_back(record.findings[0]);
     }
     ASSERT_FALSE(findings.empty());
     for (const Finding& finding : findings) {
@@ -70,7 +70,7 @@ TEST(DiskLimit, AScenarioMustSayThatItGoesBeyond) {
          {DiskChangeKind::Rot, DiskChangeKind::RollBack, DiskChangeKind::Lose}) {
         wavetank::Setup setup = setup_with(kind, {1, 2});
         const RunRecord record = run_simulation(setup, 3);
-        EXPECT_EQ(record.verdict, Verdict::Fail);
+        EXPECT_EQ(record.verdict(), Verdict::Fail);
         EXPECT_EQ(oracle_of(record),
                   "timeline: damage: more disks are damaged than the cluster can tolerate; damage "
                   "fewer at a time, or set beyond_limit: true");

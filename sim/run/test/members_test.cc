@@ -49,7 +49,7 @@ TEST(Members, TheOthersWaitToBeAdded) {
     Simulation simulation(five_with_three_members(), 1);
     simulation.run_until(UINT64_MAX);
     const RunRecord record = simulation.finish();
-    EXPECT_EQ(record.verdict, Verdict::Pass) << first_message(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << first_message(record);
     EXPECT_EQ(record.elections_won, 1U);
     for (const uint32_t outside : {4U, 5U}) {
         const std::string state = simulation.describe(ServerId(outside));
@@ -71,7 +71,7 @@ TEST(Members, TheTimelineChangesThem) {
         {.when = equal_to(Metric::Leaders, 1), .action = equal_to(Metric::Voters, 3)}};
     for (uint64_t seed = 1; seed <= 5; ++seed) {
         const RunRecord record = run_simulation(setup, seed);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << seed << ": " << first_message(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << seed << ": " << first_message(record);
         EXPECT_EQ(record.changes_done, 3U);
         EXPECT_GE(record.elections_won, 2U);
     }
@@ -88,7 +88,7 @@ TEST(Members, WhoWasRemovedOwesNothingAndStaysDown) {
     Simulation simulation(setup, 1);
     simulation.run_until(UINT64_MAX);
     const RunRecord record = simulation.finish();
-    EXPECT_EQ(record.verdict, Verdict::Pass) << first_message(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << first_message(record);
     EXPECT_NE(simulation.describe(ServerId(2)).find("  down\n"), std::string::npos);
     EXPECT_EQ(simulation.describe(ServerId(3)).find("  down\n"), std::string::npos);
 }
@@ -100,7 +100,7 @@ TEST(Members, AJointConfigurationIsLeftByItself) {
                       {.when = equal_to(Metric::Joint, 0), .within = seconds(1)},
                       {.action = equal_to(Metric::Voters, 3)}};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << first_message(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << first_message(record);
 }
 
 TEST(Priorities, DecideWhoLeads) {
@@ -111,7 +111,7 @@ TEST(Priorities, DecideWhoLeads) {
         setup.priorities = {{ServerId(chosen), Options::kPriorityMax}};
         setup.timeline = {{.at = seconds(1), .action = equal_to(Metric::Leader, chosen)}};
         const RunRecord record = run_simulation(setup, chosen);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << first_message(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << first_message(record);
     }
 }
 
@@ -121,7 +121,7 @@ TEST(Transfers, AreCounted) {
     setup.timeline = {{.at = seconds(1), .action = TransferLeadership{}},
                       {.when = equal_to(Metric::TransfersDone, 1), .within = seconds(1)}};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << first_message(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << first_message(record);
     EXPECT_EQ(record.transfers_done, 1U);
     EXPECT_EQ(record.elections_won, 2U);
 }
@@ -140,7 +140,7 @@ TEST(Snapshots, KeepLogsShortAndCarryAServerThatWasAwayForLong) {
              Expect{.metric = Metric::LogEntries, .since_mark = false, .min = 10, .max = 60}}};
     for (uint64_t seed = 1; seed <= 3; ++seed) {
         const RunRecord record = run_simulation(setup, seed);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << seed << ": " << first_message(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << seed << ": " << first_message(record);
         EXPECT_GT(record.snapshots_taken, 10U);
         EXPECT_GE(record.snapshots_installed, 1U);
         EXPECT_GT(record.highest_commit, 100U);
@@ -158,7 +158,7 @@ TEST(Leases, ServeReadsWhereTheClocksAreBounded) {
              {.offset = milliseconds(id), .drift_ppm = 0, .error_bound = milliseconds(5)}});
     }
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << first_message(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << first_message(record);
     EXPECT_GT(record.lease_reads, 20U);
 }
 
@@ -168,7 +168,7 @@ TEST(Sessions, TheLimitsReachTheServers) {
     setup.sessions.sessions_max = 2;
     setup.timeline = {{.at = seconds(2), .action = at_least(Metric::SessionsExpired, 1)}};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << first_message(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << first_message(record);
 }
 
 // Everything at once, with the faults of a nemesis.
@@ -196,7 +196,7 @@ TEST(Everything, PassesAndIsTheSameRunAgain) {
     RunRecord all;
     for (uint64_t seed = 1; seed <= 12; ++seed) {
         const RunRecord record = run_simulation(everything(), seed);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << seed << ": " << first_message(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << seed << ": " << first_message(record);
         EXPECT_EQ(record.digest, run_simulation(everything(), seed).digest) << seed;
         all.changes_done += record.changes_done;
         all.transfers_done += record.transfers_done;

@@ -56,7 +56,7 @@ TEST(Simulation, AnAmbushMeetsStatesThatNoTimedFaultDoes) {
 
     setup.nemesis->ambush = Ratio::of(1, 1);
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
     EXPECT_NE(record.pairs.at("a server writes a vote") & restart, 0U);
     EXPECT_EQ(record.pairs.at("InstallSnapshot is on its way"), 0U);
     // A story repeats the run with a trace and without oracles, whose probes must not count.
@@ -70,7 +70,7 @@ TEST(Simulation, TheRecoveryWaitsForPatientClients) {
     setup.workload.request_timeout = setup.workload.operation_timeout = seconds(60);
     setup.workload.patient = false;  // otherwise it notices that its request is lost
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
     EXPECT_GT(record.ended, Instant() + seconds(60));
 }
 
@@ -177,7 +177,7 @@ TEST(Simulation, RecordSaysWhatHappened) {
     const RunRecord record = run_simulation(setup, 7);
     EXPECT_EQ(record.scenario, "calm");
     EXPECT_EQ(record.seed, 7U);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
     EXPECT_TRUE(record.findings.empty());
     EXPECT_EQ(record.elections_won, 1U);
     EXPECT_EQ(record.highest_term, 1U);
@@ -230,7 +230,7 @@ TEST(Simulation, BeginsWithTheLogsOfTheSetup) {
         {ServerId(2), HardState{Term(7), ServerId()}, terms({1, 1, 1, 4, 4, 4, 4})},
         {ServerId(3), HardState{Term(7), ServerId()}, terms({1, 1, 1, 4})}};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
     EXPECT_GE(record.highest_term, 8U);
     EXPECT_GT(record.highest_commit, 10U);
 }
@@ -247,7 +247,7 @@ TEST(Simulation, BeginsWithAVoteOnEachDiskWithATerm) {
                          {ServerId(3), HardState{Term(1), ServerId()}, {}}};
         for (uint64_t seed = 1; seed <= 10; ++seed) {
             const RunRecord record = run_simulation(setup, seed);
-            EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+            EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
         }
     }
 }
@@ -264,7 +264,7 @@ TEST(Simulation, BeginsWithAPast) {
             setup.options.log_memory_entries = 5;
             setup.initial = {{ServerId(2), HardState{Term(2), ServerId()}, {Term(1), Term(2)}}};
             const RunRecord record = run_simulation(setup, entries);
-            EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+            EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
             EXPECT_GT(record.highest_commit, entries + 20);
         }
     }
@@ -283,7 +283,7 @@ TEST(Simulation, LinkDiskAndClockSetupsAreUsed) {
     fast_clock.clocks = {{ServerId(1), {.offset = {}, .drift_ppm = 1000}}};
     for (const wavetank::Setup& setup : {slow_link, slow_disk, fast_clock}) {
         const RunRecord record = run_simulation(setup, 1);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
         EXPECT_NE(record.digest, usual);
     }
 }
@@ -293,7 +293,7 @@ TEST(Simulation, ClustersOfEverySizePass) {
         wavetank::Setup setup = calm_setup();
         setup.servers = servers;
         const RunRecord record = run_simulation(setup, servers);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << servers << ": " << what_was_found(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << servers << ": " << what_was_found(record);
     }
 }
 
@@ -305,7 +305,7 @@ TEST(Liveness, NoLeaderIsReported) {
     wavetank::Setup setup = calm_setup();
     setup.network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(400)};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(has_finding(record, "liveness", "no leader 5s after the faults stopped"))
         << what_was_found(record);
     EXPECT_EQ(record.elections_won, 0U);
@@ -325,7 +325,7 @@ TEST(Liveness, FastLinksLetTheClusterRecover) {
     setup.disk.write = setup.network.latency;
     setup.workload.may_be_unanswered = setup.liveness.fast_links_and_disks = true;
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
 }
 
 TEST(Liveness, ABareMajorityServesFirst) {
@@ -334,7 +334,7 @@ TEST(Liveness, ABareMajorityServesFirst) {
         setup.servers = servers;
         setup.liveness.bare_majority_first = true;
         const RunRecord record = run_simulation(setup, seed);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
         const auto check =
             std::ranges::find(record.checks, "the service of a bare majority", &Check::what);
         return check == record.checks.end() ? "no such check" : check->missing_because;
@@ -362,7 +362,7 @@ TEST(Liveness, TheProbeHasItsOwnPatience) {
     setup.client_network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(10)};
     setup.workload.operation_timeout = milliseconds(40);
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
 }
 
 TEST(Liveness, AnUnansweredOperationIsReported) {
@@ -370,7 +370,7 @@ TEST(Liveness, AnUnansweredOperationIsReported) {
     setup.workload.clients = 0;
     setup.client_network.latency = {.kind = LatencyKind::Constant, .base = seconds(30)};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(
         has_finding(record, "liveness", "the leader answered no client operation within 10s"))
         << what_was_found(record);
@@ -384,7 +384,7 @@ TEST(Liveness, ServersThatStayBehindAreReported) {
     slow.latency = {.kind = LatencyKind::Constant, .base = seconds(60)};
     setup.links = {{ServerId(), ServerId(3), slow}};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(has_finding(record, "liveness", "did not become equal within 20s: 1 behind"))
         << what_was_found(record);
 }
@@ -394,7 +394,7 @@ TEST(Liveness, IsNotJudgedWhenNotOwed) {
     setup.network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(400)};
     setup.liveness.owed = false;
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Unknown) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Unknown) << what_was_found(record);
     EXPECT_TRUE(has_finding(record, "judgement", "no client operation was answered"));
     EXPECT_EQ(record.ended, Instant{} + seconds(1));
     setup.workload.clients = 0;
@@ -407,7 +407,7 @@ TEST(Liveness, AnswersAfterTheRecoveryAreNotEnough) {
     setup.client_network.loss = Ratio::always();
     const RunRecord record = run_simulation(setup, 1);
     EXPECT_GT(record.operations_ok, 0U);
-    EXPECT_EQ(record.verdict, Verdict::Unknown) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Unknown) << what_was_found(record);
     EXPECT_TRUE(has_finding(record, "judgement", "answered before the recovery"));
     setup.workload.may_be_unanswered = true;
     EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
@@ -420,7 +420,7 @@ TEST(Liveness, CrashedAndCutOffServersComeBack) {
         {.at = milliseconds(600), .action = Partition{PartitionShape::Isolate, all, true}},
         {.action = Crash{all, CrashMoment::Now, std::nullopt}}};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
     EXPECT_EQ(record.crashes, 3U);
 }
 
@@ -428,7 +428,7 @@ TEST(Simulation, TooManyEventsAreAFailure) {
     wavetank::Setup setup = calm_setup();
     setup.events_max = 500;
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(has_finding(record, "progress", "more than 500 events")) << what_was_found(record);
     EXPECT_EQ(record.events, 500U);
 }
@@ -475,7 +475,7 @@ TEST(Simulation, TheLogDecidesIfACheckDoesNotFitItsBudget) {
 
     setup.machine = make_machine<WrongReads>;
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(has_finding(record, "linearizable replies", "was not true at any time"))
         << what_was_found(record);
 }

@@ -55,7 +55,7 @@ TEST_F(TimelineTest, AtAndAfterAreExact) {
              {.action = anything()},
              {.at = milliseconds(100), .action = anything()},
              {.at = milliseconds(900), .after = milliseconds(10), .action = anything()}});
-    EXPECT_EQ(record.verdict, Verdict::Pass);
+    EXPECT_EQ(record.verdict(), Verdict::Pass);
     const auto at = [](int64_t ms) { return Instant{} + milliseconds(ms); };
     EXPECT_EQ(questioned_.at, (std::vector{at(400), at(650), at(650), at(650), at(900)}))
         << "in order: a time that has passed is now";
@@ -63,7 +63,7 @@ TEST_F(TimelineTest, AtAndAfterAreExact) {
 
 TEST_F(TimelineTest, WhenWaitsForItsCondition) {
     const RunRecord record = run({{.when = leaders(1, 1), .action = leaders(1, 1)}});
-    EXPECT_EQ(record.verdict, Verdict::Pass);
+    EXPECT_EQ(record.verdict(), Verdict::Pass);
     ASSERT_EQ(questioned_.at.size(), 1U);
     EXPECT_GT(questioned_.at[0], Instant{} + milliseconds(150)) << "nobody leads before";
     EXPECT_LT(questioned_.at[0], Instant{} + milliseconds(700));
@@ -76,7 +76,7 @@ TEST_F(TimelineTest, AConditionThatDoesNotComeTrueIsAFinding) {
                                    .action = anything(),
                                    .label = "line 7"},
                                   {.action = anything(), .label = "line 8"}});
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     ASSERT_EQ(record.findings.size(), 1U);
     EXPECT_EQ(record.findings[0].oracle, "timeline");
     EXPECT_EQ(record.findings[0].message,
@@ -90,7 +90,7 @@ TEST_F(TimelineTest, AnExpectationThatDoesNotHoldIsAFindingAndEndsTheRun) {
     const RunRecord record = run({{.at = milliseconds(100), .action = leaders(1, 1), .label = "a"},
                                   {.at = seconds(1), .action = leaders(2, 3)},
                                   {.at = seconds(1), .action = leaders(1, 1)}});
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     ASSERT_EQ(record.findings.size(), 1U);
     EXPECT_EQ(record.findings[0].message,
               "a: expected leaders to be 1; it is 0; no server has won an election yet");
@@ -108,7 +108,7 @@ TEST_F(TimelineTest, RotWhereADiskHasNothingIsAFinding) {
     EXPECT_EQ(run({{.at = seconds(1), .action = rot(1)}}).verdict, Verdict::Pass)
         << "what a leader begins with";
     const RunRecord record = run({{.at = seconds(1), .action = rot(500), .label = "line 3"}});
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     ASSERT_EQ(record.findings.size(), 1U);
     EXPECT_EQ(record.findings[0].message,
               "line 3: disk of server 2: no bit was changed: its durable log has no entry 500");
@@ -127,7 +127,7 @@ TEST_F(TimelineTest, SinceTheMark) {
              // An idle second of three servers: 20 heartbeats to two followers, and their replies.
              {.after = seconds(1), .action = since_mark(Metric::Messages, 76, 84)},
              {.action = since_mark(Metric::HighestTerm, 0, 0)}});
-    EXPECT_EQ(record.verdict, Verdict::Pass);
+    EXPECT_EQ(record.verdict(), Verdict::Pass);
 }
 
 TEST_F(TimelineTest, TheRunLastsUntilItsEnd) {
@@ -143,7 +143,7 @@ TEST_F(TimelineTest, InvokesOperations) {
              {.action = Expect{.metric = Metric::OperationsOpen, .min = 5, .max = 5}},
              {.at = milliseconds(1500),
               .action = Expect{.metric = Metric::OperationsOk, .min = 9, .max = 9}}});
-    EXPECT_EQ(record.verdict, Verdict::Pass)
+    EXPECT_EQ(record.verdict(), Verdict::Pass)
         << (record.findings.empty() ? "" : record.findings[0].message);
     EXPECT_EQ(record.operations_ok, 12U) << "and three of the probe";
 }
@@ -170,7 +170,7 @@ TEST_F(TimelineTest, CarriesOutEveryFault) {
              {.after = seconds(2), .action = TransferLeadership{}},
              {.after = seconds(1), .action = TakeSnapshot{all}},
              {.after = seconds(1), .action = RunClients{false}}});
-    EXPECT_EQ(record.verdict, Verdict::Pass)
+    EXPECT_EQ(record.verdict(), Verdict::Pass)
         << (record.findings.empty() ? "" : record.findings[0].message);
     EXPECT_EQ(record.crashes, 1U);
     EXPECT_EQ(record.changes_done, 1U);
@@ -214,7 +214,7 @@ TEST_F(TimelineTest, ATargetThatIsNobodyIsAFinding) {
         Invoke{.target = leader}};
     for (const Action& action : actions) {
         const RunRecord record = run({{.action = action, .label = "line 3"}});
-        EXPECT_EQ(record.verdict, Verdict::Fail) << action.index();
+        EXPECT_EQ(record.verdict(), Verdict::Fail) << action.index();
         ASSERT_FALSE(record.findings.empty());
         EXPECT_NE(record.findings[0].message.find("may_be_nobody: true"), std::string::npos);
     }
@@ -227,7 +227,7 @@ TEST_F(TimelineTest, ATargetThatIsNobodyIsAFinding) {
              {.action = WipeDisk{allowed(first)}},
              {.action = ChangeMembership{.remove = first, .may_be_nobody = true}},
              {.action = TransferLeadership{.may_be_nobody = true}}});
-    EXPECT_EQ(record.verdict, Verdict::Pass);
+    EXPECT_EQ(record.verdict(), Verdict::Pass);
     EXPECT_EQ(record.missed_targets.steps, 5U);
     EXPECT_EQ(record.missed_targets.first, "0.000000 s: line 4: there is no leader");
     EXPECT_EQ(run({{.action = Crash{first}}, {.action = Crash{first}}}).verdict, Verdict::Pass)
@@ -241,7 +241,7 @@ TEST_F(TimelineTest, ARefusedChangeIsToldWithTheFailureThatFollows) {
     const RunRecord record =
         run({{.at = seconds(1), .action = nobody_stays},
              {.when = Expect{.metric = Metric::Voters, .min = 2, .max = 2}, .within = seconds(1)}});
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     ASSERT_FALSE(record.findings.empty());
     EXPECT_NE(record.findings[0].message.find("the membership change of a step was not made: these "
                                               "members are not valid"),
@@ -255,7 +255,7 @@ TEST_F(TimelineTest, AHundredOperationsAreOpenAtTheSameTime) {
              {.action = Expect{.metric = Metric::OperationsOpen, .min = 100, .max = 100}},
              {.at = seconds(5), .action = Invoke{.count = 300}},
              {.action = Expect{.metric = Metric::OperationsOpen, .min = 300, .max = 300}}});
-    EXPECT_EQ(record.verdict, Verdict::Pass)
+    EXPECT_EQ(record.verdict(), Verdict::Pass)
         << (record.findings.empty() ? "" : record.findings[0].message);
     EXPECT_GE(record.operations_ok, 300U);
 }
@@ -277,7 +277,7 @@ TEST_F(TimelineTest, TheNemesisRestsAndGoesOn) {
              {.action = Always{.holds = leaders(1, 1), .until = "again"}},
              {.after = seconds(5), .action = RunNemesis{true}, .label = "again"},
              {.when = leaders(0, 0), .within = seconds(5)}});
-    EXPECT_EQ(record.verdict, Verdict::Pass)
+    EXPECT_EQ(record.verdict(), Verdict::Pass)
         << (record.findings.empty() ? "" : record.findings[0].message);
 }
 

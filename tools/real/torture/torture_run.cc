@@ -45,11 +45,11 @@ std::string words_of_pass(const Setup& setup, const TorturePlan& plan) {
 }
 
 TortureResult result_of(const RunRecord& record, const Setup& setup, const TorturePlan& plan) {
-    if (record.verdict != Verdict::Pass) {
+    if (record.verdict() != Verdict::Pass) {
         const Finding& finding = *main_finding(record);
         TortureResult result{.has_crash = finding.oracle == kCrashRule,
                              .words = fmt::format("{}: {}", finding.oracle, finding.message)};
-        if (!result.has_crash) result.history = record.verdict;
+        if (!result.has_crash) result.history = record.verdict();
         for (const Fact& fact : finding.facts) {
             result.words += fmt::format("\n  {} {}", fact.who, fact.what);
         }

@@ -86,7 +86,7 @@ TortureReplay replay_torture(const Program& program, const LocalCluster& cluster
         program.out << "nothing was replayed: " << record.error().message << "\n";
         return replay;
     }
-    replay.verdict = record.value().verdict;
+    replay.verdict = record.value().verdict();
     replay.words = name_of(replay.verdict);
     const Finding* finding = main_finding(record.value());
     if (replay.verdict == Verdict::Fail) replay.words += fmt::format(" ({})", finding->oracle);

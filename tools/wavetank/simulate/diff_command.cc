@@ -174,7 +174,7 @@ int compare(const Program& program, Runner& runner, const Selected& scenario, co
     if (runner.signal() != 0) return kExitSignal + runner.signal();
     const RunRecord& record = made.record;
     const Session session = session_of(runner, scenario, run.setup, record);
-    Told now{.digests = std::move(made.event_digests), .verdict = record.verdict};
+    Told now{.digests = std::move(made.event_digests), .verdict = record.verdict()};
     if (!has_digest(record))
         program.out << result_text(session, {.columns = text_columns(program)}) << "\n";
     if (limit_in(record) != nullptr) return kExitUnknown;

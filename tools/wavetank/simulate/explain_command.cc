@@ -142,13 +142,13 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
     Runner writer(runner.engine(), runner.options());
     const Session session = session_of(runner, scenario.value(), setup,
                                        with_proved_faults(writer, run, record, needs.proved));
-    if (record.verdict == Verdict::Unknown && !has_digest(record)) {
+    if (record.verdict() == Verdict::Unknown && !has_digest(record)) {
         program.out << result_text(
             session, {.colour = program.out_has_colour, .columns = text_columns(program)});
         return kExitUnknown;
     }
 
-    const char* usual = is_page && record.verdict == Verdict::Pass ? "run.html" : format.file;
+    const char* usual = is_page && record.verdict() == Verdict::Pass ? "run.html" : format.file;
     const Option& target = option::kHtml.in(arguments) ? option::kHtml : option::kTo;
     const std::string file = target.in(arguments) ? target.text(arguments) : usual;
     if (const auto problem = write_run(writer, file, format, run, session, session.runs[0])) {

@@ -21,7 +21,6 @@
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/report_files.h"
-#include "tools/wavetank/simulate/run_session.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
@@ -94,21 +93,44 @@ Overview::CauseRow row_of(const Runner& runner, const Hunt& hunt, const KnownCau
     return row;
 }
 
-// `doubt` says why it proves nothing if no cause was found.
+// A cause of an earlier hunt counts like a failed run.
+Judgement judgement_of(const Hunt& hunt, std::size_t causes, uint64_t runs, Session session) {
+    if (hunt.first_unknown()) {
+        const RunRecord& first = *hunt.first_unknown();
+        const Finding* finding = main_finding(first);
+        session.requirements.push_back(
+            {RequirementKind::Seed, first.scenario, hunt.file_of(first.scenario),
+             "all runs are judged", Requirement::State::Open,
+             fmt::format("{} not judged, such as seed {}: {}",
+                         counted(hunt.counts().unknown, "run was", "runs were"), first.seed,
+                         first_line_of(finding->message))});
+    }
+    return judge({.failed = causes}, std::move(session.requirements),
+                 session.interrupted ? "interrupted"
+                 : runs == 0         ? "no run was judged"
+                                     : "",
+                 hunt.known());
+}
+
 Overview overview_of(const Runner& runner, const Hunt& hunt, const std::vector<KnownCause>& causes,
                      const std::vector<FailedSeeds>& failures, uint64_t runs,
-                     std::string_view doubt) {
-    Overview overview{
-        .verdict = !causes.empty()        ? Verdict::Fail
-                   : !doubt.empty()       ? Verdict::Unknown
-                   : hunt.known().fails() ? Verdict::Fail
-                                          : Verdict::Pass,
-        .headline = fmt::format("{} in {}{}", counted(causes.size(), "cause", "causes"),
-                                counted(runs, "run", "runs"), doubt),
-        .notes = hunt.known().lines(),
-        .scenarios = hunt.rows()};
-    if (causes.empty() && overview.verdict == Verdict::Fail)
-        overview.headline += "; a known failure is gone";
+                     const Session& session) {
+    Judgement judgement = judgement_of(hunt, causes.size(), runs, session);
+    Overview overview{.verdict = judgement.verdict,
+                      .headline = fmt::format("{} in {}", counted(causes.size(), "cause", "causes"),
+                                              counted(runs, "run", "runs")),
+                      .notes = hunt.known().lines(),
+                      .scenarios = hunt.rows(),
+                      .requirements = std::move(judgement.requirements)};
+    uint64_t broken = 0;
+    for (const Requirement& row : overview.requirements) {
+        const bool is_broken = row.state == Requirement::State::Broken;
+        if (row.kind == RequirementKind::Runs)
+            overview.headline += is_broken ? "; a known failure is gone" : "; " + row.message;
+        if (row.kind == RequirementKind::Limit && is_broken) ++broken;
+    }
+    if (broken > 0)
+        overview.headline += "; " + counted(broken, "limit is broken", "limits are broken");
     for (const KnownCause& known : causes) overview.causes.push_back(row_of(runner, hunt, known));
     overview.add(failures);
     for (Overview::ScenarioRow& row : overview.scenarios) {
@@ -125,7 +147,7 @@ void print_cause(const Program& program, const Overview::CauseRow& cause, bool o
         }
     };
     program.out << "\n";
-    print(words_of_rule(cause.oracle, Verdict::Fail));
+    print(words_of_rule(cause.oracle, cause.verdict));
     print(cause.message);
     print(fmt::format("{}: {}; the shortest is {}", cause.oracle,
                       counted(cause.runs, "run", "runs"), cause.shortest));
@@ -154,20 +176,6 @@ void print_results(const Program& program, const Overview& overview, const Hunt&
     }
 }
 
-// Such runs show nothing, so a hunt with many of them has searched less than it seems.
-void print_unknown(const Program& program, const Hunt& hunt) {
-    if (!hunt.first_unknown()) return;
-    const RunRecord& first = *hunt.first_unknown();
-    const Finding* finding = main_finding(first);
-    const std::string text = fmt::format(
-        "{} of this search with an unknown verdict; the first is {}, seed {}: {}",
-        counted(hunt.counts().unknown, "run", "runs"), printable(first.scenario), first.seed,
-        finding == nullptr ? "no finding" : first_line_of(finding->message));
-    program.out << "\n";
-    for (const std::string& line : wrapped(text, text_columns(program) - 6))
-        program.out << "      " << line << "\n";
-}
-
 std::optional<Error> run_with_progress(const Program& program, Hunt& hunt, Duration budget) {
     ProgressLine progress(program.err, program.err_is_terminal, 0, budget);
     return hunt.run({.progress = [&](const VerdictCounts& counts) { progress.show(counts); },
@@ -193,10 +201,11 @@ std::string hunt_json(const Overview& overview, const std::vector<KnownCause>& c
                                  {"seed", std::to_string(cause.seed)},
                                  {"file", printable(cause.file)}});
     }
-    for (const FileResult& result : overview.file_results) {
-        all[result.kind == FileResult::Kind::LeftOut ? "left_out"
-            : result.kind == FileResult::Kind::Note  ? "notes"
-                                                     : "limits"]
+    for (const Requirement& result : overview.requirements) {
+        if (result.kind == RequirementKind::Runs) continue;
+        all[result.kind == RequirementKind::File    ? "left_out"
+            : result.kind == RequirementKind::Limit ? "limits"
+                                                    : "notes"]
             .push_back({{"file", printable(result.file)},
                         {"name", printable(result.name)},
                         {"verdict", outcome_of(result)},
@@ -210,12 +219,6 @@ int report_hunt(const Program& program, const Runner& runner, const HuntRequest&
                 Hunt& hunt, HuntResults& results, Session session) {
     const uint64_t runs = results.runs();
     const VerdictCounts& counts = hunt.counts();
-    const bool judged = (request.others.empty() ? counts.passed + counts.failed : runs) > 0;
-    std::string doubt = session.interrupted ? "; interrupted" : judged ? "" : "; no run was judged";
-    for (const Overview::ScenarioRow& row : hunt.rows()) {
-        if (doubt.empty() && row.counts.unknown > 0 && row.counts.passed + row.counts.failed == 0)
-            doubt = fmt::format("; no run of {} was judged", label_of(row.file, row.scenario));
-    }
     std::vector<KnownCause> causes = results.causes();
     const std::vector<FailedSeeds> failures = hunt.failures();
     if (const auto& error = results.read_error()) {
@@ -226,14 +229,7 @@ int report_hunt(const Program& program, const Runner& runner, const HuntRequest&
     std::erase_if(causes, [&](const KnownCause& known) {
         return std::ranges::count(failures, known.cause, &FailedSeeds::cause) == 0;
     });
-    Overview overview = overview_of(runner, hunt, causes, failures, runs, doubt);
-    overview.file_results = session.file_results;
-    overview.verdict = verdict_with(overview.verdict, session.file_results);
-    const auto broken = std::ranges::count_if(
-        session.file_results, [](const FileResult& each) { return each.verdict == Verdict::Fail; });
-    if (broken > 0)
-        overview.headline +=
-            "; " + counted(static_cast<uint64_t>(broken), "limit is broken", "limits are broken");
+    Overview overview = overview_of(runner, hunt, causes, failures, runs, session);
     if (!session.system.empty()) overview.headline += "; with " + printable(session.system);
     overview.origin = origin_of(session);
     session.known = hunt.known();
@@ -251,12 +247,10 @@ int report_hunt(const Program& program, const Runner& runner, const HuntRequest&
         program.out << fmt::format("\n      another cause in the next run: {}\n",
                                    chance_of_more(causes, runs));
     }
-    print_unknown(program, hunt);
     print_novelty(program, hunt.novelty());
-    std::string lines =
-        overview.notes + failure_lines(failures) + result_lines(session.file_results);
-    for (const Overview::ScenarioRow& row : overview.scenarios)
-        lines += note_lines(row.notes, label_of(row.file, row.scenario));
+    const std::string lines = overview.notes + failure_lines(failures) +
+                              result_lines(overview.requirements) +
+                              note_lines(overview.requirements);
     if (!lines.empty()) program.out << "\n" << lines;
     if (problem) program.err << *problem << "\n";
     return problem && overview.verdict == Verdict::Pass ? kExitNotWritten
@@ -303,6 +297,9 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
     options.known = selected.value().known;
     options.known.set(option::kStrictKnown.in(arguments) ? KnownFailures::WhenGone::Fail
                                                          : KnownFailures::WhenGone::Tell);
+    options.tally = {.requires_advice = option::kStrictNotes.in(arguments),
+                     .requires_skipped = request.value().selection.strict_skipped,
+                     .has_time_limit = true};
     Hunt hunt(runner, results.value(), selected.value().scenarios, options);
     const bool searches = request.value().others.empty();
     const std::optional<Error> lost = searches ? run_with_progress(program, hunt, options.budget)
@@ -311,18 +308,12 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
         program.err << lost->message << "\n";
         return kExitNotWritten;
     }
+    Result<std::vector<Requirement>> rows =
+        searches ? hunt.requirements() : std::vector<Requirement>();
+    if (!rows.ok()) return rows.error();
     session.interrupted = runner.signal() != 0;
-    session.file_results = selected.value().skipped;
-    if (searches) std::ranges::move(hunt.judge_limits(), std::back_inserter(session.file_results));
-    for (const Selected& each : selected.value().scenarios) {
-        if (!searches || !each.setup || session.interrupted) continue;
-        RunSession::run_variants(program, runner, each, {1, each.setup->measure.seeds},
-                                 &session.file_results);
-    }
-    if (option::kStrictNotes.in(arguments)) {
-        for (const Overview::ScenarioRow& row : hunt.rows())
-            row.notes.make_unknown(row.scenario, row.file, &session.file_results);
-    }
+    session.requirements = selected.value().skipped;
+    std::ranges::move(rows.value(), std::back_inserter(session.requirements));
     const int code =
         report_hunt(program, runner, request.value(), hunt, results.value(), std::move(session));
     if (selected.value().unfit > 0)
@@ -375,7 +366,7 @@ Shrinking and explaining each new cause takes up to an extra minute. A known
 failure is counted, but is not reported as a cause.
 
 exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
-are causes; 2 a scenario had no verdict; 64 wrong usage; 74 the folder cannot be
+are causes; 2 a run was not judged, or something was not tested; 64 wrong usage; 74 the folder cannot be
 used, or a report could not be written
 )"),
 };

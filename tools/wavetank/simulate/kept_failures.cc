@@ -35,7 +35,7 @@ EarlierFolders put_aside_earlier(
     std::map<std::string, const RunRecord*> failed;
     for (const RunEntry& entry : session.runs) {
         const RunRecord& record = entry.record;
-        if (record.verdict == Verdict::Pass) continue;
+        if (record.verdict() == Verdict::Pass) continue;
         failed[failure_folder(session.failures, {record.scenario, record.seed})] = &record;
     }
     EarlierFolders out;
@@ -107,7 +107,7 @@ bool make_room(const Session& session) {
 
 std::string UnfinishedFailures::next_folder(const Session& session, const RunRecord& record,
                                             uint64_t keep) {
-    if (++runs_by_cause_[{record.verdict, cause_key(record)}] > keep) return "";
+    if (++runs_by_cause_[{record.verdict(), cause_key(record)}] > keep) return "";
     for (int number = 1; directory_.empty(); ++number) {
         const std::string place =
             session.failures + "/unfinished" + (number == 1 ? "" : fmt::format(".{}", number));

@@ -170,7 +170,7 @@ int report(const Program& program, const Measured& measured, const Output& outpu
                             : output.format->render(measured));
     (is_text ? program.out : program.err)
         << measured_verdict(measured, is_text && program.out_has_colour) << std::flush;
-    session.file_results = results_of(measured);
+    session.requirements = results_of(measured);
     session.known = measured.known;
     std::optional<std::string> problem;
     write_report(output.reports.junit_file, &problem, [&](std::ostream& out) {
@@ -202,6 +202,7 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
         read_systems(program, arguments, request.value().scenarios, runner, &libraries);
     if (!systems.ok()) return systems.error();
     request.value().systems = systems.value();
+    request.value().strict_notes = option::kStrictNotes.in(arguments);
     Result<Measuring> measuring = loaded.ok() ? Measuring::plan(request.value()) : loaded.error();
     if (!measuring.ok()) {
         program.err << measuring.error().message << "\n";
@@ -215,7 +216,6 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
     progress.clear();
     if (!measured.ok()) return measured.error();
     measured.value().in_detail = option::kDetails.in(arguments);
-    measured.value().strict_notes = option::kStrictNotes.in(arguments);
     if (json != nullptr) *json = measured_json(measured.value());
     const int code = report(program, measured.value(), output.value(), session);
     for (const MeasuredSystem& system : systems.value()) {

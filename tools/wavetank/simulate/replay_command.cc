@@ -10,6 +10,7 @@
 
 #include "core/base/text.h"
 #include "reports/checks.h"
+#include "reports/ci/overview.h"
 #include "reports/narration.h"
 #include "reports/recorded_session.h"
 #include "reports/reproduction.h"
@@ -370,14 +371,14 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
         program.out << result_text(session, {.colour = program.out_has_colour,
                                              .brief = request.quiet,
                                              .columns = text_columns(program)});
-        return exit_code(record.verdict);
+        return exit_code(verdict_of(session));
     }
     if (record.events >= request.until) {
         const auto code = tell_stop(program, request, record);
         program.out << outline;
         return code;
     }
-    if (request.details && record.verdict != Verdict::Pass) {
+    if (request.details && record.verdict() != Verdict::Pass) {
         program.out << problem_text(session, session.runs[0]);
     }
     const bool compares = expected.digest || expected.event_digests;
@@ -386,13 +387,14 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
         for (const std::string& line : checks_in_words(record.checks)) program.out << line << "\n";
     }
     if (request.details) {
-        program.out << fmt::format("verdict {}\ndigest {}\n", name_of(record.verdict),
+        program.out << result_lines(session.requirements) << note_lines(session.requirements);
+        program.out << fmt::format("verdict {}\ndigest {}\n", name_of(verdict_of(session)),
                                    digest_text(record.digest));
     } else {
         // If the user asked for a description or a comparison, that output is enough, except for a
         // failure.
         const bool told = request.narrate || compares || !request.servers.empty();
-        const bool brief = request.quiet || (told && record.verdict == Verdict::Pass);
+        const bool brief = request.quiet || (told && record.verdict() == Verdict::Pass);
         program.out << result_text(session, {.colour = program.out_has_colour,
                                              .brief = brief,
                                              .is_outlined = options.outlines,
@@ -400,7 +402,7 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
                     << outline;
     }
     if (request.compares) return same ? kExitPassed : kExitFailed;
-    return exit_code(record.verdict);
+    return exit_code(verdict_of(session));
 }
 
 // Without a seed on the command line, the run is compared with the record of its folder.

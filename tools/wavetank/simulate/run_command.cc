@@ -71,12 +71,6 @@ Result<int> run(const Program& program, const Arguments& arguments, Runner& runn
         program.err << selected.error().message << "\n";
         return kExitUsage;
     }
-    // Only a range of seeds takes the place of the default of `measure.seeds`.
-    for (Selected& each : selected.value().scenarios) {
-        if (!each.setup || chosen_seeds(request.value()).kind == ChosenSeeds::Kind::Range) continue;
-        each.limit_scope.seeds = each.setup->measure.seeds;
-        each.limit_scope.may_skip = each.setup->measure.has_own_seeds();
-    }
     const uint64_t runs = RunPlan(selected.value().scenarios, chosen_seeds(request.value())).size();
     if (request.value().print_scenario) {
         return print_scenario(program, runner, request.value(), selected.value());

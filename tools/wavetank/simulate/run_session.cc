@@ -25,6 +25,7 @@
 #include "scenarios/run/explain.h"
 #include "scenarios/run/merge_results.h"
 #include "scenarios/run/one_run.h"
+#include "scenarios/run/wanted_runs.h"
 #include "sim/record/check_reasons.h"
 #include "sim/record/run_end.h"
 #include "tools/wavetank/simulate/kept_failures.h"
@@ -55,6 +56,13 @@ RunSession::RunSession(const Program& program, Runner& runner, RunRequest reques
       unfit_words_(std::move(selected.unfit_words)),
       scenarios_(std::move(selected.scenarios)),
       plan_(scenarios_, chosen_seeds(request_)),
+      tally_(tally_of(scenarios_,
+                      {.requires_advice = request_.strict_notes,
+                       .requires_skipped = request_.selection.strict_skipped,
+                       .is_shard = request_.is_shard,
+                       .has_time_limit = request_.budget.has_value(),
+                       .is_real = runner.engine().system().real},
+                      false)),
       session_(session_from_now(runner)),
       progress_(program.err, program.err_is_terminal, plan_.size(), request_.budget) {
     for (uint32_t i = 0; i < scenarios_.size(); ++i) numbers_[printable(scenarios_[i].name)] = i;
@@ -66,7 +74,7 @@ RunSession::RunSession(const Program& program, Runner& runner, RunRequest reques
     session_.selection = words_of(request_.selection);
     if (!session_.system.empty()) session_.selection += " " + session_.system;
     notes_ = selected.left_out;
-    session_.file_results = std::move(selected.skipped);
+    session_.requirements = std::move(selected.skipped);
     if (request_.one_of_seeds) session_.only_seed = request_.seeds[0];
     if (request_.one_of_seeds && request_.details) {
         notes_ += fmt::format("--seeds {0} is one seed; for {0} seeds write --seeds 1..{0}\n",
@@ -145,13 +153,12 @@ const std::string& RunSession::command_words(uint32_t file) {
 
 void RunSession::take(RunOutcome result) {
     const Selected& scenario = scenarios_[result.task.file];
-    accept_known_death(scenario.known, &result.record);
-    limits_[result.task.file].add(result.record);
+    tally_.add(result.task.file, result.record);
     if (request_.json_file.empty()) result.record.figures.clear();
     std::erase_if(result.record.checks,
                   [](const Check& check) { return check.what == kCheckOfLimits; });
     RunEntry entry{.file = scenario.file,
-                   .selection = result.record.verdict == Verdict::Pass && !is_single()
+                   .selection = result.record.verdict() == Verdict::Pass && !is_single()
                                     ? scenario.words
                                     : command_words(result.task.file),
                    .record = std::move(result.record),
@@ -160,7 +167,7 @@ void RunSession::take(RunOutcome result) {
     // we do.
     entry.record.scenario = scenario.name;
     if (!file_problem_ && !result.problems.empty()) file_problem_ = result.problems.front();
-    add(counts_, entry.record.verdict);
+    add(counts_, entry.record.verdict());
     save_unfinished(entry);
     const bool is_told = died(entry.record);  // the finding contains the captured output
     if (!result.output.empty() && !is_told) {
@@ -168,7 +175,7 @@ void RunSession::take(RunOutcome result) {
             fmt::format("{} seed {} printed:", entry.record.scenario, entry.record.seed));
         progress_.line(indented(result.output, "  "));
     }
-    if (request_.details && entry.record.verdict != Verdict::Pass && !is_single()) {
+    if (request_.details && entry.record.verdict() != Verdict::Pass && !is_single()) {
         tell_problem(entry);
     }
     if (request_.details && !scenario.setup) tell_drawn(entry.record);
@@ -197,14 +204,14 @@ void RunSession::tell_problem(const RunEntry& entry) {
         what = finding->oracle + ": " + first_line_of(finding->message);
     }
     progress_.line(fmt::format("{} {} seed {}: {}",
-                               entry.record.verdict == Verdict::Fail ? "FAILED" : "UNKNOWN",
+                               entry.record.verdict() == Verdict::Fail ? "FAILED" : "UNKNOWN",
                                entry.record.scenario, entry.record.seed, what));
 }
 
 // Prints a line for each seed of the swarm, in the order of the seeds, whatever finishes first.
 void RunSession::tell_drawn(const RunRecord& record) {
     drawn_[request_.seeds.position_of(record.seed).value_or(0)] =
-        fmt::format("seed {} {}\n", record.seed, name_of(record.verdict));
+        fmt::format("seed {} {}\n", record.seed, name_of(record.verdict()));
     if (drawn_.begin()->first != next_drawn_) return;
     progress_.clear();
     while (!drawn_.empty() && drawn_.begin()->first == next_drawn_) print_next_drawn();
@@ -218,106 +225,19 @@ void RunSession::print_next_drawn() {
     drawn_.erase(first);
 }
 
-void RunSession::judge_limits() {
-    const bool is_whole = missing_runs(session_).empty() && !request_.is_shard;
-    for (std::size_t i = 0; i < scenarios_.size(); ++i) {
-        for (LimitTally::Judged& limit : limits_[i].judge(is_whole, &session_.known)) {
-            FileResult& result = limit.result;
-            if (request_.is_shard) {
-                result.verdict.reset();
-                result.message = "limit: " + result.name + " is judged by --merge";
-            } else if (limit.seeds_to_decide > 0) {
-                if (repeats() && runner_.signal() == 0 && !request_.budget)
-                    decide_limit(scenarios_[i], &limit);
-            } else if (result.verdict == Verdict::Fail && !repeats()) {
-                result.verdict = Verdict::Unknown;
-                result.message += "; real times depend on the machine";
-            } else if (result.verdict == Verdict::Fail && runner_.signal() == 0) {
-                explain_limit(scenarios_[i], &limit);
-            }
-            if (request_.quiet && !request_.is_shard && !limit.is_checked && !result.verdict)
-                program_.err << result_lines({result});
-            session_.file_results.push_back(std::move(result));
-        }
+// Makes the further runs that the tally wants first.
+std::optional<Error> RunSession::judge_requirements() {
+    if (missing_runs(session_).empty()) {
+        if (auto error = make_wanted_runs(runner_, scenarios_, &tally_)) return error;
+        session_.interrupted = runner_.signal() != 0 && !tally_.wanted().empty();
     }
-}
-
-// A few seeds can break a limit that holds over those of its file. So all of those are run.
-void RunSession::decide_limit(const Selected& scenario, LimitTally::Judged* limit) {
-    std::ostringstream text;
-    const Program program{
-        .name = program_.name, .engine = program_.engine, .out = text, .err = program_.err};
-    Selected alone = scenario;
-    alone.setup.value().measure.limits = {limit->result.name};
-    alone.seeds.clear();
-    alone.limit_scope = {};
-    program_.err << printable(fmt::format("{} is violated so far; running its seeds 1..{}\n",
-                                          limit->result.name, limit->seeds_to_decide));
-    RunSession all(program, runner_,
-                   {.seeds = {1, limit->seeds_to_decide},
-                    .has_seeds = true,
-                    .out_directory = request_.out_directory},
-                   {.scenarios = {std::move(alone)}});
-    all.run();
-    if (all.session_.file_results.empty()) return;
-    limit->result = std::move(all.session_.file_results.front());
-    limit->result.message += fmt::format(" (with the file's seeds 1..{})", limit->seeds_to_decide);
-    limit->is_checked = true;
-    const auto failed = std::ranges::find_if(
-        all.session_.runs, [](const RunEntry& run) { return run.record.verdict == Verdict::Fail; });
-    if (failed == all.session_.runs.end() || limit->result.verdict == Verdict::Fail) return;
-    limit->result.verdict = Verdict::Unknown;
-    limit->result.message += fmt::format("; seed {} fails", failed->record.seed);
-    limit->result.command = reproduction_command(all.session_, *failed);
-}
-
-void RunSession::run_variants(const Program& program, Runner& runner, const Selected& scenario,
-                              const SeedSet& seeds, std::vector<FileResult>* results) {
-    if (!scenario.limit_scope.is_strict) return;
-    for (const MeasureSetup::Variant& variant : scenario.variants_with_limits)
-        results->push_back(result_of_variant(program, runner, scenario, variant, seeds));
-}
-
-FileResult RunSession::result_of_variant(const Program& program, Runner& runner,
-                                         const Selected& scenario,
-                                         const MeasureSetup::Variant& variant,
-                                         const SeedSet& seeds) {
-    FileResult result{.kind = FileResult::Kind::Limit,
-                      .scenario = scenario.name,
-                      .file = scenario.file,
-                      .name = "variant " + variant.name,
-                      .verdict = Verdict::Unknown,
-                      .message = fmt::format("limit: in the variant '{}', ", variant.name)};
-    const Result<Selected> changed = with_settings(runner.engine(), scenario, variant.settings);
-    if (!changed.ok()) {
-        result.message += changed.error().message;
-        return result;
-    }
-    std::ostringstream text;
-    const Program silent{
-        .name = program.name, .engine = program.engine, .out = text, .err = program.err};
-    RunSession all(silent, runner, {.seeds = seeds, .has_seeds = true},
-                   {.scenarios = {changed.value()}});
-    if (all.run() == kExitPassed) {
-        result.verdict = Verdict::Pass;
-        result.message += "the limits hold for the seeds " + seeds.text();
-        return result;
-    }
-    // A variant may break other rules on purpose.
-    const auto breaks_limit = [](const RunEntry& run) {
-        return run.record.verdict == Verdict::Fail &&
-               main_finding(run.record)->oracle == kLimitRule;
+    const auto explain = [this](uint32_t scenario, LimitTally::Judged* limit) {
+        if (runner_.signal() == 0) explain_limit(*with_variants(scenarios_)[scenario], limit);
     };
-    const bool is_broken =
-        verdict_with(Verdict::Pass, all.session_.file_results) == Verdict::Fail ||
-        std::ranges::any_of(all.session_.runs, breaks_limit);
-    if (is_broken) result.verdict = Verdict::Fail;
-    result.message += is_broken ? "a limit does not hold" : "the limits cannot be judged";
-    result.explanation = text.str();
-    result.command =
-        fmt::format("{} run {}{}{} --seeds {}", all.session_.program, changed.value().words,
-                    all.session_.system.empty() ? "" : " ", all.session_.system, seeds.text());
-    return result;
+    for (Requirement& row :
+         tally_.requirements(missing_runs(session_).empty(), &session_.known, explain))
+        session_.requirements.push_back(std::move(row));
+    return std::nullopt;
 }
 
 // The worst run fails if the bound is for each value. So it is explained like any other failure.
@@ -333,9 +253,9 @@ void RunSession::explain_limit(const Selected& scenario, LimitTally::Judged* lim
                      {.scenarios = {with_limit(scenario, limit->limit_of_run)}});
     if (worst.run() != kExitFailed) return;
     const RunEntry& run = worst.session_.runs.at(0);
-    limit->result.explanation = "its worst run, with the same bound for each value:\n" + text.str();
-    limit->result.command = reproduction_command(worst.session_, run);
-    limit->result.page = page_of_failure(worst.session_, run.record);
+    limit->row.explanation = "its worst run, with the same bound for each value:\n" + text.str();
+    limit->row.command = reproduction_command(worst.session_, run);
+    limit->row.page = page_of_failure(worst.session_, run.record);
 }
 
 // Chooses the runs that get a folder, and makes them again for their digests and pages.
@@ -492,8 +412,8 @@ void RunSession::print_result() {
     if (lacks_admin_requests(runner_.engine().system()))
         notes_ += "members, transfers and lost disks are not tested; export wavetank_order\n";
     const bool whole = is_single() && session_.runs.size() == 1 &&
-                       verdict_of(session_) == session_.runs[0].record.verdict;
-    program_.out << result_lines(session_.file_results) << remark_lines(session_)
+                       verdict_of(session_) == session_.runs[0].record.verdict();
+    program_.out << result_lines(session_.requirements) << note_lines(session_.requirements)
                  << session_.known.lines() << notes_ << coverage << next_commands(session_)
                  << (whole ? run_summary(session_, session_.runs[0]) : session_summary(session_))
                  << std::flush;
@@ -604,21 +524,9 @@ int RunSession::run() {
     complete(session_, all_marks());
     prepare_folders();
     if (runner_.signal() == 0 && repeats()) explain_the_rest();
-    judge_limits();
-    const bool runs_variants = !request_.is_shard && verdict_of(session_) == Verdict::Pass;
-    for (const Selected& each : scenarios_) {
-        if (!runs_variants || !each.setup) continue;
-        const bool has_own_seeds = each.limit_scope.seeds > 0 || request_.budget;
-        run_variants(program_, runner_, each,
-                     has_own_seeds ? SeedSet(1, each.setup->measure.seeds) : request_.seeds,
-                     &session_.file_results);
-    }
-    // Another shard may have done what this one has not.
-    if (request_.strict_notes && request_.is_shard) {
-        program_.err << "warning: with --shard, only --merge --strict-notes judges the notes\n";
-    } else if (request_.strict_notes) {
-        for (const Suite& suite : suites_of(session_))
-            suite.notes.make_unknown(suite.scenario, suite.file, &session_.file_results);
+    if (const std::optional<Error> failure = judge_requirements()) {
+        program_.err << failure->message << "\n";
+        return kExitUsage;
     }
     session_.stopped_by_signal = runner_.signal() != 0;
     const std::optional<std::string> problem = write_reports();

@@ -29,10 +29,6 @@ class RunSession {
     RunSession(const Program& program, Runner& runner, RunRequest request,
                SelectedScenarios selected);
     int run();
-    // With --strict-skipped, a limit that is for variants passes only if they have met it. This
-    // runs them with these seeds, and adds a result for each.
-    static void run_variants(const Program& program, Runner& runner, const Selected& scenario,
-                             const SeedSet& seeds, std::vector<FileResult>* results);
 
  private:
     bool is_single() const { return session_.planned == 1; }
@@ -56,11 +52,7 @@ class RunSession {
     void tell_problem(const RunEntry& entry);
     void tell_drawn(const RunRecord& record);
     void print_next_drawn();
-    void judge_limits();
-    void decide_limit(const Selected& scenario, LimitTally::Judged* limit);
-    static FileResult result_of_variant(const Program& program, Runner& runner,
-                                        const Selected& scenario,
-                                        const MeasureSetup::Variant& variant, const SeedSet& seeds);
+    std::optional<Error> judge_requirements();
     void explain_limit(const Selected& scenario, LimitTally::Judged* limit);
     void prepare_folders();
     void explain_the_rest();
@@ -76,7 +68,7 @@ class RunSession {
     const std::vector<Selected> scenarios_;
     std::map<std::string, uint32_t> numbers_;  // of the scenarios, by their printable names
     RunPlan plan_;
-    std::vector<LimitTally> limits_ = limit_tallies(scenarios_);
+    Tally tally_;
     Session session_;
     ProgressLine progress_;
     const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();

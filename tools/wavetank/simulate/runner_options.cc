@@ -58,8 +58,8 @@ Result<std::optional<SystemSetup>> read_system(const Program& program, const Arg
 
 // Returns the exit code.
 int print_broken_contract(const Program& program, const Finding& broken) {
-    program.out << verdict_word(broken.verdict, program.out_has_colour)
-                << (broken.verdict == Verdict::Fail
+    program.out << verdict_word(broken.verdict(), program.out_has_colour)
+                << (broken.verdict() == Verdict::Fail
                         ? "  the application breaks the rules for replication"
                         : "  the check of the application did not finish")
                 << "; nothing was simulated\n";
@@ -69,7 +69,7 @@ int print_broken_contract(const Program& program, const Finding& broken) {
             program.out << "      " << part << "\n";
         }
     }
-    return exit_code(broken.verdict);
+    return exit_code(broken.verdict());
 }
 
 Result<int> with_runner(const Program& program, const Arguments& arguments,

@@ -112,21 +112,15 @@ class StubEngine : public Engine {
         record.digest = digest.value();
         if (word == "fail") {
             record.findings.push_back({.oracle = "election safety",
-                                       .verdict = Verdict::Fail,
                                        .message = "two leaders",
                                        .at = Instant{7'000'000},
                                        .event = 7});
-            record.verdict = Verdict::Fail;
         } else if (word == "lose" && options.judges_history_so_far) {
-            record.findings.push_back({.oracle = "linearizability",
-                                       .verdict = Verdict::Fail,
-                                       .message = "a write is lost"});
-            record.verdict = Verdict::Fail;
+            record.findings.push_back({.oracle = "linearizability", .message = "a write is lost"});
         } else if (word == "unknown") {
             record.findings.push_back({.oracle = "linearizability",
-                                       .verdict = Verdict::Unknown,
+                                       .kind = Finding::Kind::Doubt,
                                        .message = "the budget ran out"});
-            record.verdict = Verdict::Unknown;
         }
         for (const SometimesMark* mark : sometimes_marks()) {
             if (mark->reached) record.sometimes_reached.emplace_back(mark->name);

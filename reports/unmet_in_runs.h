@@ -1,0 +1,34 @@
+// What a scenario asks for, and none of its runs has done (RunRecord::unmet). What only some seeds
+// miss is chance, so more seeds add nothing. Only runs that serve no client under their faults give
+// advice as soon as they are over a quarter.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "sim/record/run_record.h"
+
+namespace wavetank {
+
+class UnmetInRuns {
+ public:
+    void add(const RunRecord& record);
+    // In the order of the file.
+    std::vector<Unmet> all() const;
+    // True if another seed could meet one of them.
+    bool may_be_chance() const;
+    // False if over a quarter of the runs have neither served clients nor elected further leaders.
+    bool has_tested_elections() const { return stood_still_ * 4 <= runs_; }
+
+ private:
+    uint64_t runs_ = 0;
+    uint64_t unserved_ = 0;               // runs
+    uint64_t stood_still_ = 0;            // the unserved runs without further elections
+    std::map<std::string, Unmet> unmet_;  // by their keys
+    // For the checks in a repeat: the rounds that have tested nothing in any run, by the same keys.
+    std::map<std::string, std::vector<uint32_t>> rounds_;
+};
+
+}  // namespace wavetank

@@ -1,0 +1,27 @@
+// Connects selected scenarios with the tally (reports/tally.h), and makes the further runs that it
+// wants.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "reports/tally.h"
+#include "scenarios/run/selection.h"
+
+namespace wavetank {
+
+// As the tally numbers them: the scenarios, and then the variants that their limits are for.
+std::vector<const Selected*> with_variants(const std::vector<Selected>& scenarios);
+
+// `requires_own_seeds`: the seeds that the files name must be run.
+Tally tally_of(const std::vector<Selected>& scenarios, const Tally::Options& options,
+               bool requires_own_seeds);
+
+// Ends early after a signal.
+std::optional<Error> make_wanted_runs(Runner& runner, const std::vector<Selected>& scenarios,
+                                      Tally* tally);
+
+// The command that repeats a run of this scenario.
+std::string command_of(const Runner& runner, const Selected& scenario, uint64_t seed);
+
+}  // namespace wavetank
