@@ -52,7 +52,7 @@ void accept_if_known(const std::vector<KnownFailure>& known, JudgedLimit* limit)
 
 Requirement result_of(const JudgedLimit& limit, const std::string& scenario,
                       const std::string& file) {
-    return {.kind = RequirementKind::Limit,
+    return {.kind = RequirementKind::OfLimit,
             .scenario = scenario,
             .file = file,
             .name = limit.text,

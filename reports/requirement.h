@@ -18,7 +18,7 @@ struct Requirement {
         Broken,
         Waived,  // by the user, or because another command judges it
     };
-    RequirementKind kind = RequirementKind::File;
+    RequirementKind kind = RequirementKind::OfFile;
     std::string scenario;
     std::string file;
     std::string name;

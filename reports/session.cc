@@ -75,7 +75,6 @@ std::vector<Suite> suites_of(const Session& session) {
         suite.wall = saturated(Instant() + suite.wall, entry.wall) - Instant();
         suite.events += record.events;
         if (record.verdict() == Verdict::Pass && first_known(record) != nullptr) ++suite.known;
-        suite.missed_targets += record.missed_targets.steps;
         if (record.longest_outage <= suite.longest_outage) return;
         suite.longest_outage = record.longest_outage;
         suite.seed_of_outage = record.seed;

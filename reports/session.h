@@ -92,7 +92,6 @@ struct Suite {
     VerdictCounts counts = {};
     Duration wall = {};
     uint64_t events = 0;
-    uint64_t missed_targets = 0;
     Duration longest_outage = {};
     uint64_t seed_of_outage = 0;
     uint64_t known = 0;  // runs that passed with a known failure

@@ -97,10 +97,6 @@ std::string figures(const RunEntry& entry) {
     }
     if (record.longest_outage > Duration{})
         out += fmt::format("longest outage {}\n", rounded(record.longest_outage));
-    if (record.missed_targets.steps > 0) {
-        out += fmt::format("steps with a missing target: {}, the first at {}\n",
-                           record.missed_targets.steps, record.missed_targets.first);
-    }
     return out;
 }
 
@@ -167,9 +163,6 @@ std::string scenario_lines(const Session& session) {
         if (suite.longest_outage > Duration{}) {
             out += fmt::format(", longest outage {} (seed {})", rounded(suite.longest_outage),
                                suite.seed_of_outage);
-        }
-        if (suite.missed_targets > 0) {
-            out += fmt::format(", steps with a missing target: {}", suite.missed_targets);
         }
         out += "\n";
         for (const std::string& line : evidence_lines(evidence_rows(evidence, suite)))

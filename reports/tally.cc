@@ -34,7 +34,7 @@ Judgement judge(const VerdictCounts& runs, std::vector<Requirement> requirements
     };
     const auto add_row = [&](const char* name, RowState state, std::string message) {
         requirements.push_back(
-            {RequirementKind::Runs, "wavetank", "", name, state, std::move(message)});
+            {RequirementKind::OfRuns, "wavetank", "", name, state, std::move(message)});
     };
     if (!missing_runs.empty()) add_row("all runs are made", RowState::Open, missing_runs);
     if (verdict() == Verdict::Pass && known.fails()) {
@@ -76,7 +76,7 @@ void Tally::add_wanted(uint32_t scenario, const RunRecord& record, const std::st
     const Finding* finding = main_finding(record);
     each.seed_of_problem = record.seed;
     each.problem =
-        Requirement{.kind = RequirementKind::Seed,
+        Requirement{.kind = RequirementKind::OfSeed,
                     .scenario = each.scenario.name,
                     .file = each.scenario.file,
                     .name = fmt::format("seed {}", record.seed),
@@ -142,7 +142,7 @@ std::vector<Requirement> Tally::requirements(bool is_whole, KnownFailures* known
         if (each.problem) rows.push_back(*each.problem);
         const bool lacks_runs = !scenario.seeds.empty() || (each.runs == 0 && !options_.is_shard);
         if (lacks_runs && is_whole && !has_failed_) {
-            rows.push_back({RequirementKind::Seed, scenario.name, scenario.file, "seeds",
+            rows.push_back({RequirementKind::OfSeed, scenario.name, scenario.file, "seeds",
                             RowState::Open, "a seed of this scenario was not run"});
         }
         add_unmet(each, &rows);

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "sim/record/evidence.h"
-#include "sim/record/note_keys.h"
 
 namespace wavetank {
 namespace {

@@ -158,7 +158,7 @@ void add_requirement(pugi::xml_node root, const Session& session, const Requirem
     pugi::xml_node problem = testcase.append_child(is_broken ? "failure" : "error");
     set(problem, "message", row.message);
     set(problem, "type",
-        is_broken && row.kind == RequirementKind::Limit ? "limit" : outcome_of(row));
+        is_broken && row.kind == RequirementKind::OfLimit ? "limit" : outcome_of(row));
     if (!row.command.empty())
         problem.text().set(printable(row.explanation + "reproduce: " + row.command + "\n").c_str());
 }

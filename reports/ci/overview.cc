@@ -146,8 +146,8 @@ std::string result_lines(const std::vector<Requirement>& rows, bool brief) {
     bool has_idle_step = false;
     for (const Requirement& row : rows) {
         const bool is_harmless = verdict_of(row.state) == Verdict::Pass;
-        if (row.kind == RequirementKind::Runs) continue;
-        if (is_harmless && (brief || row.kind != RequirementKind::Limit)) continue;
+        if (row.kind == RequirementKind::OfRuns) continue;
+        if (is_harmless && (brief || row.kind != RequirementKind::OfLimit)) continue;
         const char* word = row.state == Waived   ? "SKIPPED"
                            : row.state == Met    ? "PASSED"
                            : row.state == Broken ? "FAILED"
@@ -156,7 +156,7 @@ std::string result_lines(const std::vector<Requirement>& rows, bool brief) {
             fmt::format("{} {}{} {}\n", word, label_of(row.file, row.scenario),
                         row.message.starts_with("line ") ? "," : ":", first_line_of(row.message));
         out += indented(brief || row.explanation.empty() ? row.command : row.explanation, "  ");
-        has_idle_step |= row.kind == RequirementKind::Step;
+        has_idle_step |= row.kind == RequirementKind::OfStep;
     }
     return has_idle_step
                ? out + "If a step need not have an effect, write may_be_idle: true in it.\n"
@@ -168,8 +168,8 @@ std::string note_lines(const std::vector<Requirement>& rows, std::size_t lines_m
     std::size_t notes = 0;
     for (const Requirement& row : rows) {
         const bool is_note = row.state == Requirement::State::Waived &&
-                             row.kind != RequirementKind::File &&
-                             row.kind != RequirementKind::Limit;
+                             row.kind != RequirementKind::OfFile &&
+                             row.kind != RequirementKind::OfLimit;
         if (!is_note || ++notes > lines_max) continue;
         out += fmt::format("NOTE {}, {}\n", label_of(row.file, row.scenario),
                            first_line_of(row.message));

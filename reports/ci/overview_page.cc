@@ -55,9 +55,9 @@ constexpr const char* kUnmetTitle = "Asked for, and not shown";
 constexpr const char* kLeftOutTitle = "Left out";
 
 std::string_view title_of(const Requirement& row) {
-    if (row.kind == RequirementKind::Runs) return "";  // the headline says it
-    if (row.kind == RequirementKind::Limit) return kLimitsTitle;
-    return row.kind == RequirementKind::File ? kLeftOutTitle : kUnmetTitle;
+    if (row.kind == RequirementKind::OfRuns) return "";  // the headline says it
+    if (row.kind == RequirementKind::OfLimit) return kLimitsTitle;
+    return row.kind == RequirementKind::OfFile ? kLeftOutTitle : kUnmetTitle;
 }
 
 const char* colour_of(const VerdictCounts& counts, uint64_t known) {

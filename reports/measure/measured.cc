@@ -87,10 +87,10 @@ std::vector<Requirement> results_of(const Measured& measured) {
         const std::string own = name_of(measured, cell);
         const std::string name = measured.title + (own.empty() ? "" : ", " + own);
         // With only one figure, the measured time was zero.
-        const bool lacks_figures =
-            runs_with(cell, "measured_time") < cell.planned || cell.values.size() <= 1;
+        const bool lacks_figures = runs_with(cell, "measured_time") < cell.planned ||
+                                   cell.values.size() <= 1 || !cell.gaps.empty();
         using enum Requirement::State;
-        Requirement runs{RequirementKind::Runs,
+        Requirement runs{RequirementKind::OfRuns,
                          name,
                          cell.file,
                          "runs",

@@ -33,7 +33,7 @@ Finding::Kind kind_from(std::string_view verdict) {
 
 RequirementKind requirement_from(std::string_view name) {
     auto kind = RequirementKind::Advice;
-    while (kind != RequirementKind::File && name != name_of(kind))
+    while (kind != RequirementKind::OfFile && name != name_of(kind))
         kind = static_cast<RequirementKind>(static_cast<int>(kind) - 1);
     return kind;
 }
@@ -201,8 +201,6 @@ void fill(format::RunRecord& out, const RunRecord& record) {
         for (const uint64_t word : values.words()) figure.add_words(word);
     }
     if (!record.figures_gap.empty()) out.set_figures_gap(printable(record.figures_gap));
-    out.set_missed_targets(json_number(record.missed_targets.steps));
-    out.set_first_missed_target(printable(record.missed_targets.first));
     for (const std::string& mark : record.sometimes_reached)
         out.add_sometimes_reached(printable(mark));
 }
@@ -270,7 +268,6 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
         if (values.count() > 0) record.figures[figure.name()] = values;
     }
     record.figures_gap = in.figures_gap();
-    record.missed_targets = {in.missed_targets(), in.first_missed_target()};
     for (const std::string_view line : lines_of(in.pairs())) {
         uint32_t& met = record.pairs[std::string(line.substr(line.find(':') + 1))];
         std::from_chars(line.data(), line.data() + line.size(), met);
@@ -342,8 +339,8 @@ void fill(format::Session& out, const Session& session) {
         known.set_runs(json_number(each.runs));
     }
     for (const Requirement& result : session.requirements) {
-        format::FileResult& added = result.kind == RequirementKind::File    ? *out.add_left_out()
-                                    : result.kind == RequirementKind::Limit ? *out.add_limits()
+        format::FileResult& added = result.kind == RequirementKind::OfFile    ? *out.add_left_out()
+                                    : result.kind == RequirementKind::OfLimit ? *out.add_limits()
                                     : result.kind == RequirementKind::Advice
                                         ? *out.add_strict_notes()
                                         : *out.add_unmet();

@@ -44,7 +44,6 @@ RunRecord full_record() {
     record.lease_margin = microseconds(16);
     record.lease_drift_ppm = 17;
     record.checks = {{"logs", ""}, {"disks", "there are none"}};
-    record.missed_targets = {18, "1.5 s: there is no leader"};
     record.sometimes_reached = {"x", "y"};
     return record;
 }
@@ -52,7 +51,7 @@ RunRecord full_record() {
 void expect_same(const RunRecord& a, const RunRecord& b) {
     EXPECT_EQ(encode_record(a), encode_record(b));
     EXPECT_EQ(a.digest, b.digest);
-    EXPECT_EQ(a.verdict, b.verdict);
+    EXPECT_EQ(a.verdict(), b.verdict());
     EXPECT_EQ(a.highest_commit, b.highest_commit);
     EXPECT_EQ(a.longest_unavailability, b.longest_unavailability);
     EXPECT_EQ(a.changes_done, b.changes_done);
@@ -62,13 +61,11 @@ void expect_same(const RunRecord& a, const RunRecord& b) {
     EXPECT_EQ(a.lease_reads, b.lease_reads);
     EXPECT_EQ(a.lease_margin, b.lease_margin);
     EXPECT_EQ(a.lease_drift_ppm, b.lease_drift_ppm);
-    EXPECT_EQ(a.missed_targets.steps, b.missed_targets.steps);
-    EXPECT_EQ(a.missed_targets.first, b.missed_targets.first);
     EXPECT_EQ(a.sometimes_reached, b.sometimes_reached);
     EXPECT_EQ(a.checks, b.checks);
     ASSERT_EQ(a.findings.size(), b.findings.size());
     EXPECT_EQ(a.findings[0].message, b.findings[0].message);
-    EXPECT_EQ(a.findings[0].verdict, b.findings[0].verdict);
+    EXPECT_EQ(a.findings[0].verdict(), b.findings[0].verdict());
     ASSERT_EQ(a.findings[0].facts.size(), b.findings[0].facts.size());
     EXPECT_EQ(a.findings[0].facts[0].who, b.findings[0].facts[0].who);
     EXPECT_EQ(a.findings[0].facts[0].what, b.findings[0].facts[0].what);

@@ -132,13 +132,7 @@ TEST(Summary, RarerFiguresAreToldWhereThereAreAny) {
     record.lease_reads = 6;
     record.lease_margin = milliseconds(12);
     record.lease_drift_ppm = 40'000;
-    record.missed_targets = {2, "1.5 s: there is no leader"};
     const std::string text = run_summary(session, session.runs[1]);
-    EXPECT_NE(text.find("steps with a missing target: 2, the first at 1.5 s: there is no leader\n"),
-              std::string::npos)
-        << text;
-    EXPECT_NE(session_summary(session).find(", steps with a missing target: 2\n"),
-              std::string::npos);
     EXPECT_NE(text.find("2 membership changes, 3 transfers, 4 snapshots taken and 5 installed, 6 "
                         "lease reads\n"),
               std::string::npos)

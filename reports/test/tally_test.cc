@@ -51,7 +51,7 @@ Tallied tallied(const ReportOfSeed& report, Tally::Scenario scenario = {},
     return {judge(counts, tally.requirements(true, &known), "", known).verdict, further};
 }
 
-const Unmet kIdleStep{RequirementKind::Step, "1", "line 1: the step had no effect"};
+const Unmet kIdleStep{RequirementKind::OfStep, "1", "line 1: the step had no effect"};
 
 TEST(Tally, AStepThatNoSeedGivesItsEffectIsUnknown) {
     const Tallied never = tallied([](uint64_t) { return with_unmet({kIdleStep}); });
@@ -74,7 +74,7 @@ TEST(Tally, AFurtherSeedCanShowAStepOrBreakARule) {
 
 TEST(Tally, WhatTheSystemCannotDoIsRequiredOfNamedFiles) {
     const auto report = [](uint64_t) {
-        return with_unmet({{RequirementKind::Fault, "1", "no transfers", true}});
+        return with_unmet({{RequirementKind::OfFault, "1", "no transfers", true}});
     };
     EXPECT_EQ(tallied(report).verdict, Verdict::Unknown);
     EXPECT_EQ(tallied(report).further_runs, 0U);

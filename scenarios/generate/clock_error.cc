@@ -30,11 +30,11 @@ Duration longest_run(const Setup& setup) {
     for (const Step& step : setup.timeline) {
         if (step.after) through = through + *step.after;
         if (step.at) through = std::max(through, *step.at);
-        if (step.when) through = through + step.within;
+        if (step.when) through = through + step.within.value_or(kStuckAfter);
         const auto* always = step.action ? std::get_if<Always>(&*step.action) : nullptr;
         if (always != nullptr && always->lasts) through = through + *always->lasts;
         const auto* backup = step.action ? std::get_if<MakeBackup>(&*step.action) : nullptr;
-        if (backup != nullptr) through = through + backup->within;
+        if (backup != nullptr) through = through + backup->within.value_or(kStuckAfter);
     }
     return std::max(through, setup.duration) + kPolling;
 }

@@ -18,14 +18,16 @@ constexpr const char* kFile = "/hunt.db";
 
 constexpr const char* kLock = "PRAGMA locking_mode = EXCLUSIVE; BEGIN IMMEDIATE; COMMIT;";
 
-// SQLite's user_version. Release b4c874ca wrote the same tables, and left it at 0.
-constexpr uint64_t kHuntVersion = 1;
+// SQLite's user_version. Release b4c874ca left it at 0. Versions 0 and 1 have no `problems`.
+constexpr uint64_t kHuntVersion = 2;
 
 constexpr const char* kSchema = R"(
 CREATE TABLE IF NOT EXISTS searched (first INTEGER PRIMARY KEY, runs INTEGER);
 CREATE TABLE IF NOT EXISTS failures (scenario TEXT, seed INTEGER, cause TEXT, oracle TEXT,
                                      message TEXT, events INTEGER, PRIMARY KEY (scenario, seed));
 CREATE TABLE IF NOT EXISTS scenarios (cause TEXT PRIMARY KEY, name TEXT, seed INTEGER, text TEXT);
+CREATE TABLE IF NOT EXISTS problems (scenario TEXT, name TEXT, broken INTEGER, file TEXT,
+                                     message TEXT, PRIMARY KEY (scenario, name, broken));
 )";
 
 // SQLite takes the columns without a function from the row with the minimum.
@@ -35,6 +37,14 @@ SELECT f.cause, oracle, scenario, f.seed, message, count(*), coalesce(s.name, ''
 FROM failures f LEFT JOIN scenarios s ON s.cause = f.cause
 GROUP BY f.cause ORDER BY 6 DESC, f.cause
 )";
+
+KnownCause failure_in(const SqliteStatement& row) {
+    return {.cause = std::string(row.bytes(0)),
+            .oracle = std::string(row.bytes(1)),
+            .scenario = std::string(row.bytes(2)),
+            .seed = static_cast<uint64_t>(row.integer(3)),
+            .message = std::string(row.bytes(4))};
+}
 
 }  // namespace
 
@@ -58,9 +68,7 @@ Result<HuntResults> HuntResults::open(const std::string& folder) {
             fmt::format("BEGIN; {} PRAGMA user_version = {}; COMMIT;", kSchema, kHuntVersion);
         if (auto error = database.value().execute(create)) return *error;
     }
-    Result<SqliteStatement> causes = database.value().prepare(kCauses);
-    if (!causes.ok()) return causes.error();
-    HuntResults results(folder, std::move(database.value()), std::move(causes.value()));
+    HuntResults results(folder, std::move(database.value()));
     results.causes();
     results.runs();
     if (results.read_error_) return *results.read_error_;
@@ -87,6 +95,28 @@ bool HuntResults::add_failure(std::string_view cause, const RunRecord& record,
                  std::string_view(record.scenario), static_cast<int64_t>(record.seed), cause,
                  std::string_view(finding.oracle), std::string_view(finding.message),
                  static_cast<int64_t>(record.events));
+}
+
+bool HuntResults::add_problem(const Requirement& row) {
+    return write("INSERT OR REPLACE INTO problems VALUES (?1, ?2, ?3, ?4, ?5)",
+                 std::string_view(row.scenario), std::string_view(row.name),
+                 int64_t{row.state == Requirement::State::Broken}, std::string_view(row.file),
+                 std::string_view(row.message));
+}
+
+bool HuntResults::forget_problems(std::string_view scenario) {
+    return write("DELETE FROM problems WHERE scenario = ?1", scenario);
+}
+
+std::vector<Requirement> HuntResults::problems() {
+    std::vector<Requirement> all;
+    read("SELECT * FROM problems ORDER BY 1, 2, 3", [&](const SqliteStatement& row) {
+        all.push_back({RequirementKind::OfSeed, std::string(row.bytes(0)),
+                       std::string(row.bytes(3)), std::string(row.bytes(1)),
+                       row.integer(2) != 0 ? Requirement::State::Broken : Requirement::State::Open,
+                       std::string(row.bytes(4))});
+    });
+    return all;
 }
 
 std::optional<Error> HuntResults::add_scenario(const KnownCause& known, const std::string& text,
@@ -135,6 +165,7 @@ std::optional<Error> HuntResults::merge(const std::string& folder,
     if (!write("ATTACH ?1 AS other", std::string_view(folder + kFile))) return problem();
     return database_.execute(
         "INSERT OR IGNORE INTO searched SELECT * FROM other.searched;"
+        "INSERT OR IGNORE INTO problems SELECT * FROM other.problems;"
         "INSERT OR IGNORE INTO failures SELECT * FROM other.failures; DETACH other;");
 }
 
@@ -144,41 +175,32 @@ uint64_t HuntResults::runs() {
     return runs.ok() ? static_cast<uint64_t>(runs.value()) : 0;
 }
 
+void HuntResults::read(const char* sql, const std::function<void(const SqliteStatement&)>& visit) {
+    Result<SqliteStatement> rows = database_.prepare(sql);
+    SqliteStatement::Step step = SqliteStatement::Step::Failed;
+    while (rows.ok() && (step = rows.value().step()) == SqliteStatement::Step::Row)
+        visit(rows.value());
+    if (step == SqliteStatement::Step::Failed) read_error_ = database_.error("read");
+}
+
 std::vector<KnownCause> HuntResults::causes() {
     std::vector<KnownCause> causes;
-    SqliteStatement::Step step;
-    while ((step = causes_.step()) == SqliteStatement::Step::Row) {
-        const SqliteStatement& row = causes_;
-        const std::string name(row.bytes(6));
-        causes.push_back({.cause = std::string(row.bytes(0)),
-                          .oracle = std::string(row.bytes(1)),
-                          .scenario = std::string(row.bytes(2)),
-                          .seed = static_cast<uint64_t>(row.integer(3)),
-                          .message = std::string(row.bytes(4)),
-                          .runs = static_cast<uint64_t>(row.integer(5)),
-                          .file = name.empty() ? "" : folder_ + "/" + name,
-                          .file_seed = static_cast<uint64_t>(row.integer(7)),
-                          .text = std::string(row.bytes(8))});
-    }
-    if (step == SqliteStatement::Step::Failed) read_error_ = database_.error("read");
+    read(kCauses, [&](const SqliteStatement& row) {
+        KnownCause& known = causes.emplace_back(failure_in(row));
+        known.runs = static_cast<uint64_t>(row.integer(5));
+        if (!row.bytes(6).empty()) known.file = folder_ + "/" + std::string(row.bytes(6));
+        known.file_seed = static_cast<uint64_t>(row.integer(7));
+        known.text = row.bytes(8);
+    });
     return causes;
 }
 
+// Seeds are stored with a sign.
 void HuntResults::for_each_failure(const std::function<void(const KnownCause&)>& visit) {
-    // Seeds are stored with a sign.
-    Result<SqliteStatement> rows = database_.prepare(
-        "SELECT cause, oracle, scenario, seed, message FROM failures "
-        "ORDER BY scenario, seed < 0, seed");
-    SqliteStatement::Step step = SqliteStatement::Step::Failed;
-    while (rows.ok() && (step = rows.value().step()) == SqliteStatement::Step::Row) {
-        const SqliteStatement& row = rows.value();
-        visit({.cause = std::string(row.bytes(0)),
-               .oracle = std::string(row.bytes(1)),
-               .scenario = std::string(row.bytes(2)),
-               .seed = static_cast<uint64_t>(row.integer(3)),
-               .message = std::string(row.bytes(4))});
-    }
-    if (step == SqliteStatement::Step::Failed) read_error_ = database_.error("read");
+    read(
+        "SELECT cause, oracle, scenario, seed, message FROM failures ORDER BY scenario, seed < 0, "
+        "seed",
+        [&](const SqliteStatement& row) { visit(failure_in(row)); });
 }
 
 }  // namespace wavetank

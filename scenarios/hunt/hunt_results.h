@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/storage/sqlite/sqlite.h"
-#include "sim/record/run_record.h"
+#include "reports/requirement.h"
 
 namespace wavetank {
 
@@ -35,6 +35,10 @@ class HuntResults {
     // `first` identifies the search. Runs with an unknown verdict do not count.
     bool add_runs(uint64_t first, uint64_t runs);
     bool add_failure(std::string_view cause, const RunRecord& record, const Finding& finding);
+    // For a later merge: what the last hunt of each scenario has left open or broken.
+    bool add_problem(const Requirement& row);
+    bool forget_problems(std::string_view scenario);
+    std::vector<Requirement> problems();
     // Also writes the file.
     std::optional<Error> add_scenario(const KnownCause& known, const std::string& text,
                                       uint64_t seed);
@@ -53,15 +57,15 @@ class HuntResults {
     Error problem() const { return database_.error("write to"); }
 
  private:
-    HuntResults(std::string folder, SqliteDatabase database, SqliteStatement causes)
-        : folder_(std::move(folder)), database_(std::move(database)), causes_(std::move(causes)) {}
+    HuntResults(std::string folder, SqliteDatabase database)
+        : folder_(std::move(folder)), database_(std::move(database)) {}
 
     template <class... Values>
     bool write(const char* sql, const Values&... values);
+    void read(const char* sql, const std::function<void(const SqliteStatement&)>& visit);
 
     std::string folder_;
     SqliteDatabase database_;
-    SqliteStatement causes_;
     std::optional<Error> read_error_;
 };
 

@@ -1,6 +1,8 @@
 // Failures are stored at once, and the number of runs several times a second.
 #include "scenarios/hunt/search.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <random>
@@ -74,7 +76,18 @@ Result<std::vector<Requirement>> Hunt::requirements() {
             with_limit(*with_variants(scenarios_)[scenario], limit->limit_of_run);
         limit->row.command = command_of(runner_, worst, limit->worst_seed);
     };
-    return tally_.requirements(true, &known_failures_, explain);
+    std::vector<Requirement> rows = tally_.requirements(true, &known_failures_, explain);
+    for (auto& [file, row] : unjudged_) {
+        row.message =
+            fmt::format("{} not judged, such as {}",
+                        counted(rows_[file].counts.unknown, "run was", "runs were"), row.message);
+        rows.push_back(row);
+    }
+    for (const Requirement& row : rows) {
+        if (verdict_of(row.state) != Verdict::Pass && !results_.add_problem(row))
+            return results_.problem();
+    }
+    return rows;
 }
 
 std::vector<FailedSeeds> Hunt::failures() {
@@ -102,6 +115,8 @@ std::vector<FailedSeeds> Hunt::failures() {
 }
 
 std::optional<Error> Hunt::run(const HuntDisplay& display) {
+    for (const Selected* each : with_variants(scenarios_))
+        lost_ |= !results_.forget_problems(each->name);
     while (true) {
         if (auto error = search(display)) return error;
         if (runner_.signal() != 0) return std::nullopt;
@@ -180,8 +195,14 @@ void Hunt::take(RunOutcome outcome, const HuntDisplay& display) {
     if (record.verdict() == Verdict::Pass && first_known(record) != nullptr) ++row.known;
     if (novelty_.add(record) && options_.guided) variations_.add(outcome.task.seed);
     add(counts_, record.verdict());
-    if (record.verdict() == Verdict::Unknown && !first_unknown_) first_unknown_ = record;
     const Finding* finding = main_finding(record);
+    if (record.verdict() == Verdict::Unknown && row.counts.unknown == 1) {
+        lost_ |= !results_.add_problem(
+            unjudged_[outcome.task.file] = {
+                RequirementKind::OfSeed, scenario.name, scenario.file, "all runs are judged",
+                Requirement::State::Open,
+                fmt::format("seed {}: {}", record.seed, first_line_of(finding->message))});
+    }
     if (finding == nullptr || record.verdict() != Verdict::Fail) return;
     const std::string cause = earlier_.stored_key(record);
     if (earlier_.passing.erase(cause) > 0) lost_ |= !results_.forget(cause);

@@ -62,8 +62,6 @@ class Hunt {
     std::vector<FailedSeeds> failures();
     // Empty if the scenario has no file, or is not one of this hunt.
     std::string file_of(const std::string& scenario) const;
-    // The first run with the verdict Unknown.
-    const std::optional<RunRecord>& first_unknown() const { return first_unknown_; }
 
  private:
     using Clock = std::chrono::steady_clock;
@@ -88,7 +86,7 @@ class Hunt {
     KnownFailures known_failures_ = options_.known;
     std::vector<Overview::ScenarioRow> rows_;
     std::map<std::string, bool> follows_known_;  // by cause: in all runs of this search
-    std::optional<RunRecord> first_unknown_;
+    std::map<uint32_t, Requirement> unjudged_;   // by scenario: its first such run
     std::set<std::string> causes_;
     std::size_t known_ = 0;  // causes of earlier hunts
     Novelty novelty_;

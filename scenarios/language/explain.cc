@@ -161,8 +161,8 @@ std::string timed(const Step& step, const std::string& what) {
         times.push_back(fmt::format("after a random time below {}", to_string(step.jitter)));
     }
     if (step.when) {
-        times.push_back(
-            fmt::format("as soon as {} (within {})", words_of(*step.when), to_string(step.within)));
+        times.push_back("as soon as " + words_of(*step.when) +
+                        (step.within ? " (within " + to_string(*step.within) + ")" : ""));
     }
     std::string text = times.empty() ? std::string() : list_of(times, "and") + ": ";
     text += what;

@@ -137,6 +137,10 @@ Setup read_setup(const Block& file, std::string_view text, std::string_view file
     read_story(file, &setup);
     file.read("seed", &setup.seeds);
     read_setup_fields(file, &setup);
+    for (const char* name : {"options", "link", "clients", "nemesis", "hold_ups", "liveness"}) {
+        for (const Block& block : file.children(name))
+            setup.lines[name].push_back(static_cast<uint32_t>(block.place().line));
+    }
     read_timeline(file, &setup);
     if (file.has("measure")) read_measure(file.child("measure"), &setup);
     if (file.notes().mistakes.empty()) check_clients_of_messages(file, setup);

@@ -243,10 +243,9 @@ void Measuring::take(RunOutcome outcome) {
         again_.push_back({.file = outcome.task.file + cells, .seed = record.seed});
     }
     if (record.verdict() == Verdict::Pass) return;
-    const auto rank = [](const auto& run) {
-        return std::pair(run.verdict() != Verdict::Fail, run.seed);
-    };
-    if (cell.problem && rank(*cell.problem) < rank(record)) return;
+    if (cell.problem && std::pair(cell.problem->verdict != Verdict::Fail, cell.problem->seed) <
+                            std::pair(record.verdict() != Verdict::Fail, record.seed))
+        return;
     cell.problem = {.seed = record.seed, .verdict = record.verdict(), .words = problem_of(record)};
 }
 

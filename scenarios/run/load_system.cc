@@ -76,6 +76,9 @@ Result<SystemSetup> load_system(const LibraryPaths& paths) {
     if (system.value().exports.own_linux != upgrade.value().exports.own_linux) {
         return Error{"--upgrade: only one of the two libraries has WT_OWN_SOCKETS_AND_FILES"};
     }
+    if (!system.value().exports.crashes || !upgrade.value().exports.crashes)
+        return Error{
+            "--upgrade: a Maelstrom node has no disk, from which the new version could start"};
     if (first_passes != later_passes) {
         return Error{
             "--upgrade: the two libraries cannot share connections and files, because only one has "

@@ -124,13 +124,13 @@ bool is_saved_failure(const LoadedScenario& file) {
 // A library has lost a fault that it had when it failed, so a pass does not show that it is cured.
 // Clocks do not count, because earlier releases drew them also for libraries that they never reach.
 void doubt_without_faults(const LoadedScenario& file, std::vector<Requirement>* results) {
-    const std::vector<std::string>& faults = file.setup.system.faults_left_out;
-    const auto lost = std::ranges::find_if(faults, [](auto& f) { return !f.starts_with("clock"); });
-    if (lost == faults.end() || file.setup.is_from_file || origin_of(file.text).system.empty())
-        return;
-    results->push_back({RequirementKind::File, file.setup.name, file.file, *lost,
-                        Requirement::State::Open,
-                        "it failed with " + *lost + ", which this library lacks"});
+    if (file.setup.is_from_file || origin_of(file.text).system.empty()) return;
+    for (const Unmet& lost : file.setup.system.left_out) {
+        if (lost.kind != RequirementKind::OfFault || lost.key.starts_with("clock")) continue;
+        results->push_back({RequirementKind::OfFile, file.setup.name, file.file, lost.key,
+                            Requirement::State::Open,
+                            "it failed with " + lost.key + ", which this library lacks"});
+    }
 }
 
 // Leaves out the scenarios that this application, or servers of a library, cannot take part in. An

@@ -20,6 +20,7 @@ class SimDisk::File {
         std::string bytes;
         bool cut = false;
         std::optional<Misplaced> misplaced;
+        uint64_t number = 0;  // among the changes of all files, if its user counts them
     };
 
     std::string name;

@@ -203,9 +203,14 @@ struct ReplaceServer {
 };
 WAVETANK_FIELDS(ReplaceServer, target);
 
+// A wait without `within` is stuck after such a time without progress (stuck_time in setup.h). It
+// stays undecided after so many of them with progress.
+constexpr Duration kStuckAfter = seconds(60);
+constexpr int64_t kPeriodsOfProgressMax = 20;
+
 // These three take time, and the next step waits for them (sim/timeline/backups.h).
 struct MakeBackup {
-    Duration within = seconds(60);
+    std::optional<Duration> within = {};
     bool may_fail = false;  // of all three: the run goes on if the command refuses or gives up
 };
 WAVETANK_FIELDS(MakeBackup, within, may_fail);
@@ -369,9 +374,10 @@ struct Step {
     std::optional<Duration> at;
     // Not before this time after the previous step.
     std::optional<Duration> after;
-    // Not before this is true. The run fails if that takes longer than `within`.
+    // Not before this is true. The run fails if that takes longer than `within`, or without
+    // that if the cluster is stuck.
     std::optional<Expect> when;
-    Duration within = seconds(60);
+    std::optional<Duration> within = {};
     std::optional<Action> action;  // none: the step only waits
     std::string label;             // for messages, for example "line 12"
     // The step comes later than `at` and `after` say, by a random time below this.
@@ -379,7 +385,7 @@ struct Step {
     // Null if it is not from a file. Without effect on a run, like the next two members.
     std::shared_ptr<WrittenStep> written = {};
     std::vector<uint32_t> rounds = {};  // of the repeats around it, from 1; the innermost first
-    bool may_be_idle = false;           // it gets no note (sim/record/pending_notes.h)
+    bool may_be_idle = false;           // it is no requirement (sim/record/requirements.h)
     // It happens at `at`, like a random fault. It waits for no other step, and none waits for it.
     bool independent = false;
 };

@@ -94,7 +94,7 @@ std::function<void()> Nemesis::begin(const NemesisFault& fault) {
     // These strike only when their time is over.
     const bool is_later =
         fault.kind == NemesisKind::SwapDisk || fault.kind == NemesisKind::RollBackDisk;
-    if (end && !is_later) entry_of(fault.kind).set_done();
+    if (end && !is_later) entry_of(fault.kind).meet();
     return end;
 }
 
@@ -121,16 +121,16 @@ void Nemesis::end_after(Duration lasts, std::function<void()> end) {
     });
 }
 
-PendingNotes::Entry& Nemesis::entry_of(NemesisKind kind) {
-    return world_.pending_notes().enter(
-        {PendingNotes::Kind::RandomFault, static_cast<uint64_t>(kind)},
-        [&] { return std::ranges::find(kNemesisFaults, kind, &NemesisFault::kind)->name; });
+Requirements::Entry& Nemesis::entry_of(uint64_t number, const char* name) {
+    return world_.requirements().enter({RequirementKind::OfFault, number}, "nemesis", [&] {
+        return fmt::format("no run had a fault of the kind {}; set a longer duration, or remove it",
+                           name);
+    });
 }
 
-PendingNotes::Entry& Nemesis::entry_of_writes() {
-    return world_.pending_notes().enter(
-        {PendingNotes::Kind::RandomFault, std::size(kNemesisFaults)},
-        [] { return "crash_at_writes"; });
+Requirements::Entry& Nemesis::entry_of(NemesisKind kind) {
+    return entry_of(static_cast<uint64_t>(kind),
+                    std::ranges::find(kNemesisFaults, kind, &NemesisFault::kind)->name);
 }
 
 void Nemesis::end_period() {
@@ -317,7 +317,7 @@ bool Nemesis::dies_at(uint32_t position, const Write& write) {
     const uint64_t bits =
         world_.chance().draw(ChanceKind::CrashAtWrite, static_cast<uint32_t>(kind), before);
     if (below(bits, setup_.crash_at_writes + before) != 0 || !may_stop({position})) return false;
-    entry_of_writes().set_done();
+    entry_of_writes().meet();
     const Duration down = duration_.sample(detail());
     // Only a crash can leave some parts of a write, and few writes have several.
     const bool has_parts = std::popcount(kind) > 2 || (write.hard_state && !write.append.empty());
@@ -549,7 +549,7 @@ void Nemesis::begin_lag(uint32_t target) {
         begin_failing_disk(target, {.kind = DiskChangeKind::Slow, .write = setup_.slow_write});
     if (!mend) return;
     lags_ = target;
-    entry_of(NemesisKind::LagDisk).set_done();
+    entry_of(NemesisKind::LagDisk).meet();
     Duration lasts;
     for (int64_t i = 0; i < kLagDurations; ++i) lasts = lasts + duration_.sample(detail());
     agenda_.at(world_.now() + lasts, [this, target, mend] {

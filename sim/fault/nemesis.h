@@ -31,14 +31,15 @@ class Nemesis {
     void on_period_end(std::function<void(Instant)> listener) { listener_ = std::move(listener); }
 
  private:
-    PendingNotes::Entry& entry_of(NemesisKind kind);
-    PendingNotes::Entry& entry_of_writes();
+    Requirements::Entry& entry_of(NemesisKind kind);
+    Requirements::Entry& entry_of(uint64_t number, const char* name);
+    auto& entry_of_writes() { return entry_of(std::size(kNemesisFaults), "crash_at_writes"); }
+    auto& entry_of_ambush() { return entry_of(std::size(kNemesisFaults) + 1, "ambush"); }
     void end_period();
     void plan_next();
     void strike();
     const NemesisFault* fault_for(uint64_t bits) const;  // null if no kind has a weight
     std::function<void()> begin(const NemesisFault& fault);
-    PendingNotes::Entry& entry_of_ambush();
     void on_rare_state(uint32_t position, const char* state);
     // `plan`: random bits, which are mostly the same for one state.
     void ambush(uint32_t position, const char* state, uint64_t plan);

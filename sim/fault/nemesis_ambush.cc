@@ -17,11 +17,6 @@ uint64_t choice_of(uint64_t plan, uint64_t question, uint64_t choices) {
 
 }  // namespace
 
-PendingNotes::Entry& Nemesis::entry_of_ambush() {
-    return world_.pending_notes().enter(
-        {PendingNotes::Kind::RandomFault, std::size(kNemesisFaults) + 1}, [] { return "ambush"; });
-}
-
 void Nemesis::on_rare_state(uint32_t position, const char* state) {
     if (stopped_ || rests_) return;
     if (!setup_.follow_up.never() && state == kHandsOver) follow_up_hand_over(position);
@@ -68,7 +63,7 @@ void Nemesis::ambush(uint32_t position, const char* state, uint64_t plan) {
         if (stopped_ || rests_ || (is_busy() && !replaces)) return;
         const std::optional<uint32_t> lagged = lags_;
         const std::function<void()> end = begin_aimed(*fault, position, plan);
-        if (end || lags_ != lagged) entry_of_ambush().set_done();
+        if (end || lags_ != lagged) entry_of_ambush().meet();
         end_after(duration_.sample(detail()), end);
     });
 }
@@ -99,14 +94,14 @@ std::function<void()> Nemesis::begin_aimed(const NemesisFault& fault, uint32_t p
         if (!may_stop({position})) return {};
         restart_at_once(position);
         faults_.try_disk(position);
-        entry_of(fault.kind).set_done();
-        entry_of_ambush().set_done();
+        entry_of(fault.kind).meet();
+        entry_of_ambush().meet();
         return {};
     }
     // One leader after another reaches only a minority, as in figure 8 of the Raft paper.
     if (fault.kind == NemesisKind::Partition) {
         if (const auto former = active_.extract(aimed_partition_)) former.mapped()();
-        entry_of(fault.kind).set_done();
+        entry_of(fault.kind).meet();
         aimed_partition_ = faults_begun_ + 1;
         std::vector<uint32_t> side{position};
         const uint32_t other = lags_ ? *lags_ : any_server();

@@ -5,6 +5,7 @@
 
 #include "core/base/check.h"
 #include "core/base/hash.h"
+#include "sim/disk/sim_file.h"
 
 namespace wavetank {
 
@@ -30,6 +31,7 @@ void LibraryDisk::end_sync() {
     }
     disk_.sync_directory();
     unsynced_.clear();
+    order_.clear();
     if (!directory_.is_synced()) {
         directory_.sync();
         drop_unnamed_inodes();
@@ -39,6 +41,7 @@ void LibraryDisk::end_sync() {
 
 void LibraryDisk::fail_sync(CrashRule rule) {
     CHECK(!queue_.empty());
+    std::erase_if(order_, [](const std::string& inode) { return !inode.empty(); });
     lose_unsynced(rule);
     next();
 }
@@ -60,6 +63,7 @@ void LibraryDisk::carry_out(const Queued& queued) {
         carry_out(*change);
     } else if (const auto* rename = std::get_if<Rename>(&queued)) {
         directory_.rename(rename->from, rename->to);
+        order_.emplace_back();
     }
 }
 
@@ -68,6 +72,7 @@ void LibraryDisk::carry_out(const Change& change) {
     Unsynced& all = unsynced_.try_emplace(inode, Unsynced{change.place, false}).first->second;
     all.from = std::min(all.from, change.place);
     all.has_data |= change.bytes.find_first_not_of('\0') != std::string::npos;
+    order_.push_back(inode);
     SimDisk::File& file = *disk_.open(inode, true);
     if (change.cuts) {
         disk_.truncate(file, change.place);
@@ -79,16 +84,23 @@ void LibraryDisk::carry_out(const Change& change) {
 void LibraryDisk::crash(CrashRule rule, Losses* losses) {
     for (const Queued& each : queue_) carry_out(each);
     queue_.clear();
+    int64_t renames_kept = 0;
+    if (rule == CrashRule::InOrder) {
+        order_.resize(below(mix(seed_, ++draws_), order_.size() + 1));
+        renames_kept = std::ranges::count(order_, "");
+    }
     if (losses != nullptr) {
         losses->written = lose_and_name_unsynced(rule);
     } else {
         lose_unsynced(rule);
     }
-    const auto undone = directory_.crash([this, rule](const LibraryDirectory::Change& change) {
+    const auto undone = directory_.crash([&](const LibraryDirectory::Change& change) {
         if (!change.from) return disk_.exists(change.inode);
+        if (rule == CrashRule::InOrder) return renames_kept-- > 0;
         ++draws_;
         return rule == CrashRule::Torn && below(mix(mix(seed_, draws_), draws_), 2) == 0;
     });
+    order_.clear();
     drop_unnamed_inodes();
     if (losses == nullptr) return;
     for (const LibraryDirectory::Change& change : undone) {
@@ -136,13 +148,17 @@ void LibraryDisk::note_writes(const std::string& file, uint64_t from, bool store
 }
 
 void LibraryDisk::lose_unsynced(CrashRule rule) {
-    for (const auto& [file, changes] : unsynced_) note_writes(file, changes.from, false);
-    unsynced_.clear();
-    if (rule == CrashRule::Torn) {
-        disk_.crash();
-    } else {
-        disk_.replace_contents(disk_.contents());
+    SimDisk::Contents left = rule == CrashRule::Torn ? SimDisk::Contents() : disk_.contents();
+    for (const auto& [inode, changes] : std::exchange(unsynced_, {})) {
+        note_writes(inode, changes.from, false);
+        const auto kept = rule == CrashRule::InOrder ? std::ranges::count(order_, inode) : 0;
+        if (kept == 0) continue;
+        SimDisk::File& file = *disk_.open(inode, true);
+        file.changes.resize(std::min(file.changes.size(), static_cast<std::size_t>(kept)));
+        disk_.sync(file);
+        left[inode] = file.durable;
     }
+    rule == CrashRule::Torn ? disk_.crash() : disk_.replace_contents(left);
 }
 
 // A failed sync may have lost an inode whose name a later sync has stored. That file is empty.

@@ -81,6 +81,7 @@ class LibraryDisk {
     // Empty, or it begins with the sync that is in progress.
     std::deque<Queued> queue_;
     std::map<std::string, Unsynced> unsynced_;
+    std::vector<std::string> order_;  // the inode of each unsynced change; empty for a rename
     // Where the data of each sync begins that is still in the file. What is behind the last of
     // these places may look like a write that a crash has interrupted.
     std::map<std::string, std::set<uint64_t>> writes_;

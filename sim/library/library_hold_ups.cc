@@ -10,7 +10,7 @@ namespace wavetank {
 void LibraryServer::offer_hold_ups() {
     if (library_->hold_ups == nullptr) return;
     if (const std::optional<HoldUps>& asked = world_.hold_ups()) {
-        note_of_hold_ups();
+        entry_of_hold_ups();
         cluster_->hold_ups = {
             .places = 0,
             .longest = asked->longest.nanos,
@@ -33,15 +33,15 @@ void LibraryServer::update_hold_ups() {
     if (!asked) cluster_->hold_ups.places_max = 0;
 }
 
-PendingNotes::Entry& LibraryServer::note_of_hold_ups() {
-    return world_.pending_notes().enter({PendingNotes::Kind::Settings, UINT64_MAX}, [] {
-        return "hold_ups: no goroutine was held up in the packages of wavetank.HoldUpPackages";
+Requirements::Entry& LibraryServer::entry_of_hold_ups() {
+    return world_.requirements().enter({RequirementKind::OfSetting, 0}, "hold_ups", [] {
+        return "no goroutine was held up; name the Raft's packages in wavetank.HoldUpPackages";
     });
 }
 
 void LibraryServer::begin_hold_up(uint64_t number, const char* where, bool is_gap) {
     if (has_ended_) return;
-    note_of_hold_ups().set_done();
+    entry_of_hold_ups().meet();
     const HoldUp& held = held_[number] = {world_.tracing() ? printable(where) : "", is_gap,
                                           world_.now(), std::nullopt, received_};
     if (world_.tracing()) trace(TraceKind::Wake, "a goroutine is held up " + held.where);

@@ -32,7 +32,7 @@
 #include "sim/library/transfer_claims.h"
 #include "sim/network/network.h"
 #include "sim/observe/observation.h"
-#include "sim/record/pending_notes.h"
+#include "sim/record/requirements.h"
 #include "sim/record/trace.h"
 #include "sim/world/conditions.h"
 #include "sim/world/hosted_server.h"
@@ -175,7 +175,7 @@ class LibraryServer final : public HostedServer {
     // library_hold_ups.cc
     void offer_hold_ups();
     void update_hold_ups();
-    PendingNotes::Entry& note_of_hold_ups();
+    Requirements::Entry& entry_of_hold_ups();
     void begin_hold_up(uint64_t number, const char* where, bool is_gap);
     void end_hold_up(uint64_t number);
     // library_look.cc

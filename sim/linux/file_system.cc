@@ -166,6 +166,7 @@ void FileSystem::record(Inode& file, SimDisk::File::Change change) {
                : file.data.seen.write(change.offset, change.bytes);
     if (file.is_in_memory) return;
     file.unsynced_bytes += change.bytes.size() + sizeof change;
+    change.number = names_.take_number();
     file.data.changes.push_back(std::move(change));
     if (!pauses_.empty()) {
         pauses_.back().changed.push_back(file.shared_from_this());
@@ -190,7 +191,9 @@ void FileSystem::store(Inode& file, uint64_t until, std::optional<CrashRule> fai
     // If no data is stored, what an earlier sync has written is the end of the file now.
     file.synced_from.erase(file.synced_from.lower_bound(from), file.synced_from.end());
     if ((has_data && !failure) || file.synced_from.empty()) file.synced_from.insert(from);
-    if (!failure) disk_.sync(file.data);
+    if (failure == CrashRule::InOrder)
+        std::erase_if(changes, [this](const auto& each) { return each.number > kept_until_; });
+    if (!failure || failure == CrashRule::InOrder) disk_.sync(file.data);
     if (failure == CrashRule::Torn) disk_.write_some(file.data);
     file.is_stale |= failure.has_value();
     file.changes_gone = until;
@@ -297,6 +300,16 @@ std::vector<std::string> FileSystem::crash(CrashRule rule) {
     close_mirrors();
     undo_paused_changes();
     syncs_ended_ += std::exchange(syncs_, {}).size();
+    if (rule == CrashRule::InOrder) {
+        std::vector<uint64_t> ends = {0};
+        for (const auto& [number, change] : names_.changes()) ends.push_back(number);
+        visit_below(*root_, [&](const Inode&, const std::string&, const Inode& file) {
+            for (const SimDisk::File::Change& change : file.data.changes)
+                ends.push_back(change.number);
+        });
+        kept_until_ = ends[below(mix(options_.seed, ++draws_), ends.size())];
+        names_.store(nullptr, kept_until_);
+    }
     std::vector<std::string> lost = names_.crash([&] {
         return rule == CrashRule::Torn && below(mix(mix(options_.seed, 1), ++draws_), 2) == 0;
     });

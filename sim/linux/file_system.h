@@ -87,6 +87,7 @@ class FileSystem {
     const LinuxOptions options_;
     SimDisk disk_;  // decides which sectors a crash keeps
     uint64_t draws_ = 0;
+    uint64_t kept_until_ = 0;  // the last change that a crash with CrashRule::InOrder has kept
     uint64_t inodes_ = 0;
     uint64_t inodes_in_memory_ = 0;
     InodeRef root_;

@@ -43,6 +43,9 @@ class UnsyncedNames {
     }
     // The changes so far have the numbers up to this one.
     uint64_t last() const { return last_; }
+    // For a change of data, so that all changes have one order.
+    uint64_t take_number() { return ++last_; }
+    const std::map<uint64_t, Change>& changes() const { return changes_; }
     // Stores the changes of this folder, or of all if it is null, up to the number `until`.
     void store(const Inode* folder, uint64_t until);
     // Returns the changes that are lost, in words. The folders still show them.

@@ -29,6 +29,11 @@ bool Findings::has_known(std::string_view oracle) const {
     return std::ranges::any_of(known_, [&](const Finding& f) { return f.oracle == oracle; });
 }
 
+bool Findings::expects(std::string_view oracle, std::string_view message) const {
+    return std::ranges::any_of(expected_,
+                               [&](const auto& each) { return each.covers(oracle, message); });
+}
+
 bool Findings::take_if_known(const RuleAt& oracle, const std::string& message) {
     bool is_known = false;
     for (const KnownFailure& expected : expected_) {

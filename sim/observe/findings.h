@@ -120,6 +120,9 @@ class Findings {
     // `inputs` must outlive this object; see Subject::input.
     void count_inputs_with(const uint64_t* inputs) { inputs_ = inputs; }
 
+    // True if such a violation would be a known failure.
+    bool expects(std::string_view oracle, std::string_view message) const;
+
     // From now on, violations of the rules of conformance are no findings.
     void ignore_conformance() { conformance_ = false; }
 

@@ -102,33 +102,31 @@ struct Finding {
 
 // What the user can ask for. Runs: that all are made. Advice: only --strict-notes asks for it.
 enum class RequirementKind : uint8_t {
-    File,
-    Seed,
-    Step,
-    Fault,
-    Operation,
-    Setting,
-    Upgrade,
-    Limit,
-    Check,
-    Runs,
+    OfFile,
+    OfSeed,
+    OfStep,
+    OfFault,
+    OfOperation,
+    OfSetting,
+    OfUpgrade,
+    OfLimit,
+    OfCheck,
+    OfRuns,
     Advice
 };
 const char* name_of(RequirementKind kind);  // "file", "seed", ...
 
 // Something that the user has asked for, and that a run has not done.
 struct Unmet {
-    RequirementKind kind = RequirementKind::Step;
+    RequirementKind kind = RequirementKind::OfStep;
     std::string key;              // unlike the words, it is the same for all seeds
     std::string why;              // its line, what has not happened, and what to change
     bool is_unsupported = false;  // the system under test cannot do it, with any seed
 };
-
-// Steps that found no server, or fewer than they name, and allow that (may_be_nobody).
-struct MissedTargets {
-    uint64_t steps = 0;
-    std::string first;  // "1.234567 s: there is no leader"
-};
+// The keys of the advice to a run that has served no client under its random faults. The second
+// has gone on electing leaders, so it has tested something.
+inline constexpr const char* kKeyOfUnserved = "unserved";
+inline constexpr const char* kKeyOfUnservedWithElections = "unserved with elections";
 
 // Something that oracles look at: "logs", "recovery after the faults".
 struct Check {
@@ -205,7 +203,6 @@ struct RunRecord : RunCounts {
     // What the checks of the steps saw. Null if there are none.
     std::shared_ptr<const TimelineEvidence> evidence;
 
-    MissedTargets missed_targets;
     std::vector<std::string> sometimes_reached;  // names of the coverage probes (SOMETIMES), sorted
     ReachedPairs pairs = {};                     // not stored
 

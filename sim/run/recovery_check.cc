@@ -67,8 +67,7 @@ void RecoveryCheck::poll() {
         loops_.stop_delaying();
         entered_ = world_.now();
     }
-    const Instant end = deadline();
-    if (world_.now() >= end) return parts_.on_end(with_what_repeats(stall()));
+    if (has_failed()) return parts_.on_end(with_what_repeats(stall()));
     has_excused_ |= world_.now() >= std::max(entered_, repaired_) + phase_time_;
     // The limit of a later phase may be far longer than this, too.
     constexpr int64_t kPatience = 50;  // times the default limit for catching up
@@ -81,17 +80,28 @@ void RecoveryCheck::poll() {
     }
     // With long timeouts, most events would be polls.
     const Duration pause = std::max(kPoll, setup_.options.election_timeout_min / 40);
+    const Instant end = is_late_ ? Instant::never() : deadline();
     parts_.agenda.at(std::min(world_.now() + pause, end), [this] { poll(); });
 }
 
-// When the present phase fails. Nothing else decides that, and nothing extends a written limit.
-Instant RecoveryCheck::deadline() const {
+bool RecoveryCheck::has_failed() {
+    if (world_.now() < deadline()) return false;
+    if (is_hard_ || can_.known_timeouts || phase_ == Phase::Majority) return true;
+    if (world_.now() >= deadline(stuck_time(setup_))) return true;
+    if (std::exchange(is_late_, true)) return false;
+    if (late_.empty()) late_ = stall().what;
+    return is_known(stall());
+}
+
+// When the present phase is late, if it has at least this time. Nothing extends a written limit.
+Instant RecoveryCheck::deadline(Duration least) const {
     if (is_hard_) return entered_ + phase_time_;
     // Elections and a client's search for the leader explain a wait.
     const bool may_elect = phase_ != Phase::CatchUp && phase_ != Phase::Resend &&
                            phase_ != Phase::Rest && leaders_can_win_;
-    const Duration time = std::max(phase_time_, may_elect ? service_limits_.limit : Duration());
-    return std::max(std::max(entered_, repaired_) + time, slow_work_.explains_until(phase_time_));
+    const Duration own = std::max(phase_time_, least);
+    const Duration time = std::max(own, may_elect ? service_limits_.limit : Duration());
+    return std::max(std::max(entered_, repaired_) + time, slow_work_.explains_until(own));
 }
 
 // The members have met their limit. A client that has not yet sent its lost request again is no
@@ -130,6 +140,8 @@ bool RecoveryCheck::phase_done() {
                 next_write_ = world_.now() + setup_.options.election_timeout_max;
             }
             return parts_.requests.done();
+        case Phase::Upgrade:
+            return world_.now() >= began_;
         case Phase::CatchUp:
         case Phase::Resend:
         case Phase::Rest:
@@ -145,6 +157,7 @@ void RecoveryCheck::enter(Phase phase, Duration limit, const std::optional<Durat
     phase_time_ = limit;
     entered_ = world_.now();
     is_hard_ = given.has_value();
+    is_late_ = false;
     earlier_requests_ = faults_.requests().size();
     loops_.start_again();
     next_write_ = world_.now() + setup_.options.election_timeout_max;
@@ -156,6 +169,9 @@ bool RecoveryCheck::begin_next_phase() {
     switch (phase_) {
         case Phase::Majority:
             end_minority_faults_();
+            [[fallthrough]];
+        case Phase::Upgrade:
+            clients_.run(false);
             clients_.forget_probe();
             enter(Phase::Leader, limits_.leader_within, given.leader_within);
             return true;
@@ -195,6 +211,27 @@ bool RecoveryCheck::begin_next_phase() {
             return true;
         case Phase::Rest:
             break;
+    }
+    return upgrade_next_member();
+}
+
+// A written limit is for the faults of the scenario, so here it only adds patience.
+bool RecoveryCheck::upgrade_next_member() {
+    for (const ServerId id : present_configuration(world_).all()) {
+        const uint32_t position = id.value() - 1;
+        if (setup_.system.upgrade.empty() || world_.node(position).starts() != 1) continue;
+        parts_.on_upgrade();
+        setup_.liveness = {.stuck_after =
+                               std::max({stuck_time(setup_), limits_.leader_within,
+                                         limits_.commit_within, limits_.caught_up_within})};
+        limits_ = recovery_limits(setup_);
+        world_.trace({TraceKind::Fault, id, {}}, "is restarted for the upgrade");
+        world_.crash(position);
+        world_.start(position);
+        clients_.run(true);
+        began_ = world_.now() + setup_.options.election_timeout_max * 3;
+        enter(Phase::Upgrade, limits_.leader_within + (began_ - world_.now()), std::nullopt);
+        return true;
     }
     return false;
 }
@@ -287,9 +324,7 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
 
 bool RecoveryCheck::is_known(const Stall& stall) const {
     const Stall found = with_what_repeats(stall);
-    return std::ranges::any_of(setup_.known_failures, [&](const KnownFailure& known) {
-        return known.covers(found.rule, found.what);
-    });
+    return parts_.findings.expects(found.rule, found.what);
 }
 
 // The words of the phase stay in the first line, because known failures match them.

@@ -1,6 +1,10 @@
 // After the faults have ended, the cluster must work again. This checks it in phases, each with a
 // time limit (LivenessSetup), and makes the operations and requests that the phases need.
 // A limit that the user has written is hard. Any other starts again at each progress (slow_work.h).
+// A Raft with unknown timeouts is only late when it misses that, and fails when it is stuck.
+//
+// With an upgrade, each member that still runs the old library then restarts under load, and all
+// phases are repeated before the next one does.
 #pragma once
 
 #include <functional>
@@ -43,8 +47,10 @@ class RecoveryCheck {
         Clients& clients;
         const Questions& questions;
         OperatorRequests& requests;
+        const Findings& findings;
         // Called when the members are equal, before the requests of the last phases.
         std::function<void()> on_caught_up;
+        std::function<void()> on_upgrade;  // called before each restart
         // Called once; without a stall if the cluster has recovered.
         std::function<void(std::optional<Stall>)> on_end;
     };
@@ -55,6 +61,8 @@ class RecoveryCheck {
     bool is_size_refused() const { return service_ && service_->is_size_refused(); }
     bool has_left_out_reads() const { return service_ && service_->has_left_out_reads(); }
     bool has_excused_a_wait() const { return has_excused_; }
+    // The first default limit that it has missed without being stuck; or empty.
+    const std::string& late() const { return late_; }
     // Why a bare majority has not served a client; empty if it has.
     const std::string& bare_majority_skipped() const { return bare_majority_skipped_; }
     // Adds the checks that depend on what the system promises.
@@ -71,11 +79,14 @@ class RecoveryCheck {
         Service,   // then each kind of request answered
         Operator,  // then the operator's requests must succeed
         Rest,      // then all members equal again
+        Upgrade,   // a member has restarted with the new library, and the clients run
     };
     // False if it is not due, or cannot be tested.
     bool begin_bare_majority();
     void poll();
-    Instant deadline() const;
+    Instant deadline(Duration least = {}) const;
+    bool has_failed();
+    bool upgrade_next_member();
     bool only_clients_are_late() const;
     bool majority_phase_done();
     bool phase_done();
@@ -92,8 +103,8 @@ class RecoveryCheck {
     bool is_known(const Stall& stall) const;
 
     const Parts parts_;
-    const Setup setup_ = in_recovery(parts_.setup);
-    const RecoveryLimits limits_ = recovery_limits(setup_);
+    Setup setup_ = in_recovery(parts_.setup);
+    RecoveryLimits limits_ = recovery_limits(setup_);
     const ServiceJudge::Setup service_limits_ = service_of(setup_);
     const bool leaders_can_win_ = leaders_can_win(setup_);
     World& world_ = parts_.world;
@@ -107,6 +118,8 @@ class RecoveryCheck {
     Instant entered_;   // the limit of the phase counts from here
     Duration phase_time_;
     bool is_hard_ = false;
+    bool is_late_ = false;
+    std::string late_;
     std::size_t earlier_requests_ = 0;  // of the operator, before this phase
     bool is_majority_due_ = setup_.liveness.bare_majority_first;
     std::function<void()> end_minority_faults_;

@@ -85,7 +85,9 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
                  {setup.options.heartbeat_interval, longest_election_timeout(setup) * 2,
                   recovery_time(setup)},
                  setup.beyond_limit,
-                 &nemesis_},
+                 &nemesis_,
+                 stuck_time(setup),
+                 [this] { return slow_work_.explains_until(stuck_time(setup_)); }},
                 setup.timeline),
       storm_watch_(world_.network(), storm_cluster_of(setup_)) {
     findings_.tell(options.on_finding);
@@ -120,9 +122,6 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
 void Simulation::Impl::start_nemesis() {
     NemesisSetup nemesis = *setup_.nemesis;
     nemesis.beyond_limit = setup_.beyond_limit;
-    if (!can_.transfers && std::exchange(nemesis.transfer, 0) > 0) {
-        faults_left_out_.emplace_back("transfer");
-    }
     nemesis_.emplace(world_, agenda_, faults_, nemesis);
     // Such a library may refuse to remove one server while another one does not answer.
     if (!setup_.is_from_file && !can_.starts_empty && !can_.completes_admin_requests)
@@ -164,7 +163,10 @@ bool Simulation::Impl::step() {
         findings_.now(world_.counts().events, world_.now());
         agenda_.run(stepped.subject);
     }
-    if (timeline_.waiting()) timeline_.advance();
+    if (timeline_.waiting()) {
+        slow_work_.follow(world_, world_.now());
+        timeline_.advance();
+    }
     if (meter_.looks()) {
         if (fault_log_.size() > 0) meter_.on_random_fault();
         meter_.look();
@@ -213,7 +215,7 @@ inline void Simulation::Impl::look_at_limits() {
 
 void Simulation::Impl::look_at_load() {
     const uint64_t events = world_.counts().events;
-    // The first fault shows that the nemesis has done something.
+    // The first fault shows the meter that the nemesis has begun.
     if (options_.faults == nullptr && fault_log_.size() > 0) faults_.log_to(nullptr);
     const Clients::Counts& counts = clients_.counts();
     const uint64_t operations = counts.ok + counts.fail + counts.info;
@@ -290,8 +292,7 @@ void Simulation::Impl::heal() {
     if (nemesis_) nemesis_->stop();
     if (setup_.oracles) judge_.on_conditions(false);
     answered_ = clients_.counts().ok;
-    idle_faults_ = idle_faults_of(setup_, world_, fault_log_.size() > 0);
-    enter_idle_settings(setup_, world_, faults_left_out_);
+    unmet_settings_ = unmet_settings(setup_, world_, findings_);
     if (!setup_.liveness.owed && !setup_.beyond_limit) {
         phase_ = Phase::Over;
         return;

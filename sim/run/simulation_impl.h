@@ -10,10 +10,10 @@
 #include "sim/observe/checks.h"
 #include "sim/observe/findings.h"
 #include "sim/record/oracles.h"
-#include "sim/run/idle_faults.h"
 #include "sim/run/judge.h"
 #include "sim/run/recovery_check.h"
 #include "sim/run/simulation.h"
+#include "sim/run/unmet_settings.h"
 #include "sim/timeline/meter.h"
 #include "sim/timeline/operator_requests.h"
 #include "sim/timeline/timeline.h"
@@ -60,7 +60,7 @@ class Simulation::Impl {
     bool decide_by_log();
     void judge_evidence();
     void judge_figures(RunRecord* record);
-    void record_notes(RunRecord* record);
+    void record_unmet(RunRecord* record);
     bool is_stuck() const { return has_stalled_ || findings_.has_known(kProgressRule); }
 
     const Setup setup_;
@@ -90,11 +90,12 @@ class Simulation::Impl {
     Figures figures() const;
     std::optional<Figures> until_operator_;
     RecoveryCheck recovery_{{setup_, seed_, world_, agenda_, faults_, clients_, questions_,
-                             operator_,
+                             operator_, findings_,
                              [this] {
-                                 until_operator_ = figures();
+                                 if (!until_operator_) until_operator_ = figures();
                                  effects_.stop();
                              },
+                             [this] { timeline_.end_all_watches(); },
                              [this](auto stall) { end_recovery(std::move(stall)); }}};
     Backups backups_{{setup_, world_, agenda_, faults_, clients_, findings_, options_.real}};
     Meter meter_{setup_, world_, clients_,
@@ -103,9 +104,9 @@ class Simulation::Impl {
     std::optional<Nemesis> nemesis_;
     Timeline timeline_;
     StormWatch storm_watch_;
-    std::vector<std::string> faults_left_out_ = setup_.system.faults_left_out;
+    SlowWork slow_work_{setup_.options.election_timeout_min};  // while a step waits
     NemesisTime nemesis_time_;
-    IdleFaults idle_faults_;  // known when the faults end
+    std::vector<Unmet> unmet_settings_;  // known when the faults end
 
     Phase phase_ = Phase::Faults;
     bool faults_are_over_ = false;

@@ -1,6 +1,5 @@
 // The end of a run: the last checks, the list of what was and was not checked, and the record.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -8,7 +7,6 @@
 #include "core/base/text.h"
 #include "sim/library/machine_calls.h"
 #include "sim/record/check_reasons.h"
-#include "sim/record/note_keys.h"
 #include "sim/run/client_limits.h"
 #include "sim/run/recovery_time.h"
 #include "sim/run/run_limits.h"
@@ -21,43 +19,57 @@ namespace wavetank {
 namespace {
 
 // Adds what the library says about its own checks (wavetank_checks). That may turn a failure into
-// Unknown. `library` may be null.
-void add_checks_of(const SystemLibrary* library, RunRecord* record) {
+// Unknown. `has_hit_disks`: the run had a crash or a fault of a disk.
+void add_check_of_library(const wt_check& own, bool has_hit_disks, RunRecord* record) {
+    const char* because = own.missing_because;
+    const Check check{printable(own.what), printable(because == nullptr ? "" : because),
+                      because != nullptr};
+    if (own.effect == WT_UNMET && because != nullptr) {
+        return record->unmet.push_back({RequirementKind::OfCheck, check.what,
+                                        check.what + ": " + check.missing_because, true});
+    }
+    if (std::ranges::count(record->checks, check) == 0) record->checks.push_back(check);
+    if (because != nullptr && own.effect == WT_VOIDS_CRASHES && has_hit_disks &&
+        record->verdict() == Verdict::Pass) {
+        record->findings.push_back(
+            {.oracle = std::string(kJudgementRule),
+             .kind = Finding::Kind::Doubt,
+             .message = "crashes and disk faults were not tested: " + check.missing_because,
+             .at = record->ended});
+    }
+    if (because == nullptr || record->verdict() != Verdict::Fail) return;
+    if (own.effect == WT_MAY_EXPLAIN_FAILURE || own.effect == WT_VOIDS_CRASHES) {
+        Finding& failure = record->findings.front();
+        failure.facts.push_back({"note", check.missing_because, failure.event});
+    } else if (own.effect == WT_VOIDS_FAILURE) {
+        const Finding failure = record->findings.front();
+        std::erase_if(record->findings,
+                      [](const Finding& each) { return each.verdict() == Verdict::Fail; });
+        record->findings.insert(
+            record->findings.begin(),
+            Finding{.oracle = std::string(kJudgementRule),
+                    .kind = Finding::Kind::Doubt,
+                    .message = check.missing_because + "\nthe run has ended with: " +
+                               failure.message.substr(0, failure.message.find('\n')),
+                    .at = failure.at,
+                    .event = failure.event});
+        record->timeline.reset();
+    }
+}
+
+// `library` may be null.
+void add_checks_of(const SystemLibrary* library, bool has_hit_disks, RunRecord* record) {
     if (library == nullptr) return;
     if (!real_file_written().empty()) {
-        record->checks.push_back(
-            {"the library's own files",
-             "a server writes the real file '" + printable(real_file_written()) +
-                 "', which no crash can damage; see WT_OWN_SOCKETS_AND_FILES in docs/threads.md",
-             true});
+        const std::string why =
+            "a server writes the real file '" + real_file_written() +
+            "', which no crash can damage; see WT_OWN_SOCKETS_AND_FILES in docs/threads.md";
+        add_check_of_library({"the library's own files", why.c_str(), WT_VOIDS_CRASHES},
+                             has_hit_disks, record);
     }
-    if (library->checks == nullptr) return;
     const wt_check* all = nullptr;
-    const std::size_t count = library->checks(&all);
-    for (std::size_t i = 0; i < count; ++i) {
-        const char* because = all[i].missing_because;
-        const Check check{printable(all[i].what), printable(because == nullptr ? "" : because),
-                          because != nullptr};
-        if (std::ranges::count(record->checks, check) == 0) record->checks.push_back(check);
-        if (because == nullptr || record->verdict() != Verdict::Fail) continue;
-        if (all[i].effect == WT_MAY_EXPLAIN_FAILURE) {
-            Finding& failure = record->findings.front();
-            failure.facts.push_back({"note", check.missing_because, failure.event});
-        } else if (all[i].effect == WT_VOIDS_FAILURE) {
-            const Finding failure = record->findings.front();
-            std::erase_if(record->findings,
-                          [](const Finding& each) { return each.verdict() == Verdict::Fail; });
-            record->findings.insert(
-                record->findings.begin(),
-                Finding{.oracle = std::string(kJudgementRule),
-                        .kind = Finding::Kind::Doubt,
-                        .message = check.missing_because + "\nthe run has ended with: " +
-                                   failure.message.substr(0, failure.message.find('\n')),
-                        .at = failure.at,
-                        .event = failure.event});
-            record->timeline.reset();
-        }
-    }
+    const std::size_t count = library->checks == nullptr ? 0 : library->checks(&all);
+    for (std::size_t i = 0; i < count; ++i) add_check_of_library(all[i], has_hit_disks, record);
 }
 
 }  // namespace
@@ -141,7 +153,12 @@ void Simulation::Impl::judge_evidence() {
                           "tested; if that is intended, say clients { count: 0 }, or clients { "
                           "may_be_unanswered: true } if there is a recovery");
     }
-    for (const std::string& fault : idle_faults_.required) findings_.unknown(kJudgementRule, fault);
+    if (!recovery_.late().empty()) {
+        findings_.unknown(kJudgementRule,
+                          recovery_.late() +
+                              "; but the cluster recovered later, so if it may take that long, "
+                              "write liveness { stuck_after: \"1m\" }");
+    }
     const std::string& why = recovery_.bare_majority_skipped();
     if (setup_.is_from_file && setup_.liveness.bare_majority_first && !why.empty()) {
         findings_.unknown(kJudgementRule,
@@ -149,36 +166,14 @@ void Simulation::Impl::judge_evidence() {
     }
 }
 
-// What the scenario or the command asks for, but a run can pass without.
+// Checks that nobody has asked for, and that a run can pass without.
 void Simulation::Impl::list_what_was_tested(Checks& checks) const {
-    if (!faults_left_out_.empty()) {
-        checks.skipped(fmt::format("the random faults {}", fmt::join(faults_left_out_, ", ")),
-                       "the system does not support them");
-    }
-    for (const Check& idle : idle_faults_.others) checks.skipped(idle.what, idle.missing_because);
     if (!can_.simulated && timeline_.has_watched()) {
         checks.skipped("`always` at every moment",
                        "real servers are polled only every few milliseconds");
     }
-    if (upgrade_) {
-        bool restarted = false;
-        for (uint32_t i = 0; i < world_.servers(); ++i) restarted |= world_.node(i).starts() > 1;
-        checks.made_if(restarted, "the library of --upgrade", "no server restarted");
-    }
     if (findings_.ends_run() || phase_ != Phase::Over || cut_short_) return;
     if (timeline_.is_cut_short()) checks.lost("the later steps", "an earlier step timed out");
-    // Our own core must answer such requests after the recovery; a library need not.
-    if (setup_.nemesis && !can_.guards_admin_requests) {
-        const RunCounts& counts = world_.counts();
-        if (setup_.nemesis->change_members > 0) {
-            checks.made_if(counts.changes_done > 0, "random membership changes",
-                           "none was completed");
-        }
-        if (setup_.nemesis->transfer > 0) {
-            checks.made_if(counts.transfers_done > 0, "random leadership transfers",
-                           "none was completed");
-        }
-    }
     if (answered_ == 0 && clients_.counts().ok > 0 && setup_.workload.clients > 0) {
         checks.skipped(kCheckOfService, "no operation was answered until the faults had ended");
     }
@@ -272,12 +267,22 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
 
 // In a run that has ended early, a fault may not have had the time for its effect. Nobody has asked
 // for what the swarm draws.
-void Simulation::Impl::record_notes(RunRecord* record) {
+void Simulation::Impl::record_unmet(RunRecord* record) {
     const bool is_whole = faults_are_over_ && phase_ == Phase::Over && !timeline_.is_cut_short();
     record->has_account = is_whole && setup_.is_from_file;
     timeline_.end_of_run(!setup_.measure.limits.empty(), record);
-    if (!record->has_account) return;
+    if (!record->has_account) return record->unmet.clear();
     effects_.stop();
+    record->unmet.insert(record->unmet.end(), unmet_settings_.begin(), unmet_settings_.end());
+    bool is_upgraded = !upgrade_;
+    for (uint32_t i = 0; i < world_.servers(); ++i) is_upgraded |= world_.node(i).starts() > 1;
+    if (!is_upgraded) {
+        record->unmet.push_back({RequirementKind::OfUpgrade, "upgrade",
+                                 place_of(setup_, "liveness") +
+                                     ": without a recovery, no server has started the "
+                                     "library of --upgrade; add a step that restarts one",
+                                 !setup_.nemesis});
+    }
     if (nemesis_time_.has_served_nobody(setup_)) {
         constexpr uint64_t kFirstElectionsMax = 3;
         const bool has_elected = nemesis_time_.elections_won > kFirstElectionsMax;
@@ -285,17 +290,11 @@ void Simulation::Impl::record_notes(RunRecord* record) {
                                  has_elected ? kKeyOfUnservedWithElections : kKeyOfUnserved,
                                  "nemesis: no client was served for over 90 % of its time"});
     }
-    for (const auto& [key, entry] : world_.pending_notes().entries()) {
-        if (entry.is_done()) continue;
-        using Kind = PendingNotes::Kind;
-        const bool is_fault = key.first == Kind::RandomFault;
+    for (const auto& [key, entry] : world_.requirements().entries()) {
+        if (entry.times_met > 0) continue;
         record->unmet.push_back(
-            {is_fault                      ? RequirementKind::Fault
-             : key.first == Kind::Settings ? RequirementKind::Setting
-             : key.first <= Kind::Watches  ? RequirementKind::Operation
-                                           : RequirementKind::Step,
-             fmt::format("{}.{}", static_cast<int>(key.first), key.second),
-             (is_fault ? "nemesis: no run had a fault of the kind " : "") + entry.note()});
+            {key.first, fmt::format("{} {}", name_of(key.first), key.second),
+             (entry.block == nullptr ? "" : place_of(setup_, entry.block) + ": ") + entry.why});
     }
 }
 
@@ -310,11 +309,11 @@ RunRecord Simulation::Impl::finish() {
     if (options_.faults != nullptr) *options_.faults = fault_log_.steps();
     record.findings = findings_.kept();
     blame_deadlock(world_, record.findings);
-    add_checks_of(library_.get(), &record);
-    add_checks_of(upgrade_.get(), &record);
+    record.ended = world_.now();
+    for (const SystemLibrary* library : {library_.get(), upgrade_.get()})
+        add_checks_of(library, world_.counts().crashes > 0 || faults_.has_changed_disks(), &record);
     for (const Finding& known : findings_.known()) record.findings.push_back(known);
     record.digest = world_.digest();
-    record.ended = world_.now();
     const Figures of_scenario = until_operator_ ? *until_operator_ : figures();
     static_cast<RunCounts&>(record) = of_scenario.counts;
     record.events = world_.counts().events;
@@ -325,10 +324,7 @@ RunRecord Simulation::Impl::finish() {
     record.highest_term = of_scenario.term;
     record.highest_commit = of_scenario.commit;
     record.longest_unavailability = availability_.longest(world_.now());
-    record_notes(&record);
-    record.missed_targets = timeline_.missed_targets();
-    if (record.missed_targets.steps == 0) record.missed_targets.first = idle_faults_.allowed.first;
-    record.missed_targets.steps += idle_faults_.allowed.steps;
+    record_unmet(&record);
     for (const SometimesMark* mark : sometimes_marks()) {
         if (mark->reached.load()) record.sometimes_reached.emplace_back(mark->name);
     }

@@ -178,6 +178,9 @@ Needs needs_of_settings(const Setup& setup) {
     const auto is_wrong = [](const ClockSetup& own) {
         return own.quality.offset != Duration() || own.quality.drift_ppm != 0;
     };
+    const auto appends_or_deletes = [](const std::string& command) {
+        return command.find(" append ") != command.npos || command.find(" delete ") != command.npos;
+    };
     const Need earlier_log{&Can::initial_state, "a log from before the run"};
     return needs_among(
         {{setup.servers > kRealServersMax, "servers",
@@ -219,6 +222,9 @@ Needs needs_of_settings(const Setup& setup) {
           simulated("limits that differ between servers")},
          {std::ranges::any_of(setup.message_faults, between_servers), "message_fault",
           simulated("faults of single messages between servers")},
+         {std::ranges::any_of(setup.workload.commands, appends_or_deletes),
+          "clients.command",
+          {&Can::uses_our_machine, "appends and deletes"}},
          // Only the log tells whether the servers had forgotten the id of a repeated command.
          {setup.workload.repeats > 0, "clients.repeats",
           simulated("commands that are repeated by their id")}});
@@ -348,8 +354,9 @@ Needs needs_of(const NemesisFault& fault) {
         case Clog:
         case SlowLink:
             return {};
-        case ChangeMembers:
         case Transfer:
+            return {kTransferRequests, {&Can::transfers, kTransferRequests.words}};
+        case ChangeMembers:
         case Snapshot:
             return {{&Can::admin_requests, "admin requests"}};
         case ClockStep:
@@ -428,8 +435,9 @@ std::string words_of(const Need& need) {
 std::string unmet_need(const Setup& setup) {
     const std::optional<Need> need = first_unmet(needs_of(setup), setup.system.can());
     if (need && need->step == nullptr) return words_of(*need);
-    if (setup.is_from_file && !setup.nemesis && !setup.system.faults_left_out.empty()) {
-        return "the random fault " + setup.system.faults_left_out.front();
+    for (const Unmet& left_out : setup.system.left_out) {
+        if (setup.is_from_file && !setup.nemesis && left_out.kind == RequirementKind::OfFault)
+            return "the random fault " + left_out.key;
     }
     return need ? words_of(*need) : unmet_need_of_questions(setup);
 }

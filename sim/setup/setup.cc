@@ -11,6 +11,12 @@ Setup& Setup::operator=(const Setup& other) = default;
 Setup& Setup::operator=(Setup&& other) noexcept = default;
 Setup::~Setup() = default;
 
+std::string place_of(const Setup& setup, const std::string& block, std::size_t which) {
+    const auto found = setup.lines.find(block);
+    if (found == setup.lines.end() || which >= found->second.size()) return block;
+    return "line " + std::to_string(found->second[which]) + ": " + block;
+}
+
 Duration longest_election_timeout(const Setup& setup) {
     Duration longest = setup.options.election_timeout_max;
     for (const OptionsSetup& own : setup.server_options)
@@ -30,6 +36,11 @@ RecoveryLimits recovery_limits(const Setup& setup) {
     return {setup.liveness.leader_within.value_or(usual.leader_within),
             setup.liveness.commit_within.value_or(usual.commit_within),
             setup.liveness.caught_up_within.value_or(usual.caught_up_within)};
+}
+
+Duration stuck_time(const Setup& setup) {
+    return setup.liveness.stuck_after.value_or(
+        std::max(kStuckAfter, default_limits(setup).caught_up_within * 3));
 }
 
 Setup in_recovery(Setup setup) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -169,8 +170,9 @@ struct Setup {
     // For the author, a line each: what the file says, but is not done literally. Without effect on
     // a run.
     std::vector<std::string> notices;
-    // A person may have written it, so its runs list the random faults that did not happen.
+    // A person may have written it, so its runs list what they have not done.
     bool is_from_file = false;
+    std::map<std::string, std::vector<uint32_t>> lines;  // of its outermost blocks; see place_of
     // The seeds that are always run, for example because they once failed. Without effect on a run.
     std::vector<uint64_t> seeds;
     bool timers = false;                     // the engine takes a TimedStore as the `machine`
@@ -183,6 +185,9 @@ struct Setup {
     MeasureSetup measure;
     std::vector<Declaration> needs;
 };
+
+// "line 7: nemesis", or only the name if no file has that block.
+std::string place_of(const Setup& setup, const std::string& block, std::size_t which = 0);
 
 // The largest election_timeout_max of all servers.
 Duration longest_election_timeout(const Setup& setup);
@@ -197,6 +202,8 @@ struct RecoveryLimits {
 RecoveryLimits default_limits(const Setup& setup);
 // Those that it gives, and otherwise the default ones.
 RecoveryLimits recovery_limits(const Setup& setup);
+// A cluster without progress for so long is stuck, whatever its timeouts are.
+Duration stuck_time(const Setup& setup);
 
 // The setup with the links and disks of its recovery. They have no random faults. With
 // LivenessSetup::fast_links_and_disks, all of them are equal, and too fast for any timeout.

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/record/run_record.h"
 #include "sim/world/capabilities.h"
 
 namespace wavetank {
@@ -12,8 +13,8 @@ struct SystemSetup {
     std::string library;  // empty: our own core
     std::string upgrade;  // what a server runs after a restart; empty: the same
     LibraryExports exports = {};
-    // The names of the scenario's random faults that it cannot have (leave_out_impossible_faults).
-    std::vector<std::string> faults_left_out = {};
+    // What was removed from the scenario, because the library cannot do it (systems.h).
+    std::vector<Unmet> left_out = {};
 
     // Our own core in real processes (sim/setup/real_servers.h), on these hosts or else on this
     // machine.

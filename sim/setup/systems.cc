@@ -11,33 +11,38 @@
 
 namespace wavetank {
 
-// A saved scenario of the swarm may come from a release that drew these for every library.
-static void leave_out_drawn_faults(Setup* setup) {
-    const Capabilities can = setup->system.can();
-    std::vector<std::string>& names = setup->system.faults_left_out;
-    const auto changes_clock = [](const Step& step) {
-        return step.action && std::holds_alternative<ChangeClock>(*step.action);
-    };
-    if (!can.own_clocks &&
-        std::exchange(setup->clocks, {}).size() + std::erase_if(setup->timeline, changes_clock) > 0)
-        names.emplace_back("clock");
-    if (!can.hold_ups && std::exchange(setup->hold_ups, {})) names.emplace_back("hold_ups");
-    if (!can.replaces_leaders && std::exchange(setup->liveness.bare_majority_first, false))
-        names.emplace_back("bare_majority_first");
+// `name` is a field of the block.
+static void leave_out(RequirementKind kind, const char* block, const std::string& name,
+                      Setup* setup) {
+    setup->system.left_out.push_back(
+        {kind, name,
+         place_of(*setup, block) + ": the system does not support " + name + "; remove it", true});
 }
 
 void leave_out_impossible_faults(Setup* setup) {
-    if (!setup->is_from_file) leave_out_drawn_faults(setup);
+    const Capabilities can = setup->system.can();
+    const auto note_if = [setup](bool was_there, const char* name) {
+        if (was_there) leave_out(RequirementKind::OfFault, "nemesis", name, setup);
+    };
+    // A saved scenario of the swarm may come from a release that drew these for every library.
+    if (!setup->is_from_file && !can.own_clocks) {
+        setup->clocks.clear();
+        std::erase_if(setup->timeline, [](const Step& step) {
+            return step.action && std::holds_alternative<ChangeClock>(*step.action);
+        });
+    }
+    if (!setup->is_from_file) {
+        note_if(!can.hold_ups && std::exchange(setup->hold_ups, {}), "hold_ups");
+        note_if(!can.replaces_leaders && std::exchange(setup->liveness.bare_majority_first, false),
+                "bare_majority_first");
+    }
     if (!setup->nemesis) return;
     NemesisSetup& nemesis = *setup->nemesis;
-    const auto leave_out = [setup](uint32_t* weight, const char* name) {
-        if (std::exchange(*weight, 0) > 0) setup->system.faults_left_out.emplace_back(name);
-    };
     for (const NemesisFault& fault : kNemesisFaults) {
-        if (first_unmet(needs_of(fault), setup->system.can()))
-            leave_out(&(nemesis.*fault.weight), fault.name);
+        if (first_unmet(needs_of(fault), can))
+            note_if(std::exchange(nemesis.*fault.weight, 0) > 0, fault.name);
     }
-    leave_out(&nemesis.crash_at_writes, "crash_at_writes");
+    note_if(std::exchange(nemesis.crash_at_writes, 0) > 0, "crash_at_writes");
     if (!has_faults(nemesis)) setup->nemesis.reset();
 }
 
@@ -55,8 +60,15 @@ const Step* step_with_transfers(const Setup& setup) {
 
 void fit_clients_to_store(Setup* setup) {
     if (setup->system.can().uses_our_machine) return;
-    setup->workload.mix.append = setup->workload.mix.erase = 0;
-    setup->workload.repeats = 0;  // the store has no request ids
+    WorkloadSetup& workload = setup->workload;
+    const auto remove = [setup](uint32_t* field, const char* name, bool is_default) {
+        if (std::exchange(*field, 0) > 0 && !is_default)
+            leave_out(RequirementKind::OfOperation, "clients", name, setup);
+    };
+    const bool is_usual_mix = workload.mix == OperationMix();
+    remove(&workload.mix.append, "append", is_usual_mix);
+    remove(&workload.mix.erase, "erase", is_usual_mix);
+    remove(&workload.repeats, "repeats", false);  // the store has no request ids
 }
 
 void add_waiting_servers(Setup* setup) {
@@ -96,7 +108,6 @@ void leave_out_impossible_parts(Setup* setup) {
     setup->beyond_limit = false;
     std::erase_if(setup->timeline,
                   [&](const Step& step) { return is_unmet(needs_of(step, *setup)); });
-    setup->system.faults_left_out.clear();  // nobody has asked for them
     setup->workload.size_may_be_refused = setup->workload.value_bytes > 0;
     // Hold-ups wait for the first write, which dense faults from the start would often prevent.
     if (setup->hold_ups && setup->nemesis && setup->timeline.empty()) {

@@ -5,7 +5,7 @@
 
 namespace wavetank {
 
-// Removes the random faults that the system cannot have, and notes their names.
+// Removes the random faults that the system cannot have, and notes them as left out.
 void leave_out_impossible_faults(Setup* setup);
 // The same for all of a random setup: afterwards it needs nothing that such servers do not have.
 void leave_out_impossible_parts(Setup* setup);
@@ -13,7 +13,8 @@ void leave_out_impossible_parts(Setup* setup);
 const Step* step_with_transfers(const Setup& setup);
 // If servers lose their disks, adds others that can take their places (sim/fault/replacements.h).
 void add_waiting_servers(Setup* setup);
-// If the system is a whole key-value store, clients use only the operations that it has.
+// If the system is a whole key-value store, clients use only the operations that it has. Those
+// that the file has asked for are noted as left out.
 void fit_clients_to_store(Setup* setup);
 
 }  // namespace wavetank

@@ -19,7 +19,8 @@ constexpr Duration kBackupPoll = milliseconds(1);
 }  // namespace
 
 void Backups::begin(const MakeBackup& backup, const Done& done) {
-    making_ = Making{.began = parts_.world.now(), .step = backup};
+    making_ =
+        Making{.began = parts_.world.now(), .progress_at = parts_.world.now(), .step = backup};
     if (!may_have_lost_answers()) making_->committed = parts_.world.highest_applied();
     for (uint32_t i = 0; i < parts_.world.servers() && !parts_.setup.beyond_limit; ++i) {
         const Node& node = parts_.world.node(i);
@@ -84,6 +85,7 @@ void Backups::download(const Done& done) {
     Making& making = making_.value();
     const ClientReply* reply = making.request != 0 ? world.answer_to(making.request) : nullptr;
     if (reply != nullptr && reply->status == ReplyStatus::Ok) {
+        making.progress_at = world.now();
         if (const auto error = making.download.take(reply->body)) {
             return done("the backup has failed: " + error->message);
         }
@@ -95,11 +97,18 @@ void Backups::download(const Done& done) {
     }
     const bool refused = reply != nullptr && reply->status == ReplyStatus::Refused;
     if (refused) making.refusal = ": " + reply->body;
-    const bool is_late = world.now() - making.began >= making.step.within;
-    if (making.step.may_fail && (refused || is_late)) return done("");
-    if (is_late) {
-        return done(fmt::format("the backup is not complete after {}{}",
-                                to_string(making.step.within), making.refusal));
+    const Duration limit = making.step.within.value_or(stuck_time(parts_.setup));
+    const bool is_late =
+        world.now() >= (making.step.within ? making.began : making.progress_at) + limit;
+    const bool is_endless = world.now() >= making.began + limit * kPeriodsOfProgressMax;
+    if (making.step.may_fail && (refused || is_late || is_endless)) return done("");
+    if (is_late || is_endless) {
+        if (!is_late)
+            parts_.findings.unknown(kTimelineRule,
+                                    "the backup does not end; give it a bound with within");
+        return done(!is_late ? ""
+                             : fmt::format("the backup is not complete after {}{}",
+                                           to_string(limit), making.refusal));
     }
     const bool waits = making.request != 0 && reply == nullptr &&
                        world.now() - making.asked_at < parts_.setup.options.election_timeout_max;

@@ -48,6 +48,7 @@ class Backups {
     struct Making {
         Download download;
         Instant began;
+        Instant progress_at;
         MakeBackup step;
         std::string refusal;   // the last one
         uint64_t request = 0;  // that is not answered yet; zero: none

@@ -52,7 +52,7 @@ CheckTopic topic_of(const Expect& question) {
 }  // namespace
 
 bool is_bounded(const Step& step) {
-    return step.when && step.within != Step().within;
+    return step.when && step.within;
 }
 
 std::string brief_words(const Expect& question) {
@@ -102,7 +102,7 @@ void describe_check(const Step& step, const Expect* question, CheckForm form,
         check->topic = topic_of(*question);
     }
     if (form == CheckForm::When && is_bounded(step))
-        check->asks += " within " + to_string(step.within);
+        check->asks += " within " + to_string(step.within.value());
     if (form == CheckForm::Always) check->asks = "always " + check->asks;
     if (form != CheckForm::Measure) return;
     const auto& measure = std::get<MeasureFigure>(step.action.value());

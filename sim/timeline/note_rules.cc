@@ -48,7 +48,7 @@ std::string never_waited(const Round& round) {
         return fmt::format(
             "it waited 0 ms, but the condition took longer than {}: within counts only from the "
             "end of {}",
-            to_string(step.within),
+            to_string(step.within.value()),
             step.at || step.after ? "at and after; remove these"
                                   : "the step before, which has no within; give it one");
     }

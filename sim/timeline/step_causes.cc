@@ -108,10 +108,10 @@ void StepCauses::add(const Step& step) {
 Activity StepCauses::so_far() const {
     Activity all{counts_, world_.counts().elections_won, clients_.counts().ok,
                  clients_.counts().writes_ok};
-    for (const auto& [key, entry] : world_.pending_notes().entries()) {
+    for (const auto& [key, entry] : world_.requirements().entries()) {
         // The entry after these is for aimed faults, which their own kinds have counted.
-        if (key.first == PendingNotes::Kind::RandomFault && key.second <= std::size(kNemesisFaults))
-            all.causes[static_cast<std::size_t>(CauseKind::RandomFault)] += entry.times_done();
+        if (key.first == RequirementKind::OfFault && key.second <= std::size(kNemesisFaults))
+            all.causes[static_cast<std::size_t>(CauseKind::RandomFault)] += entry.times_met;
     }
     return all;
 }

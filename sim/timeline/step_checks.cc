@@ -152,7 +152,7 @@ void StepChecks::look_ahead(std::size_t first, bool (*ends)(const Step&), bool i
         const Step& step = *planned.step;
         if (!is_next_bounded || planned.form != CheckForm::When || !is_bounded(step)) continue;
         bounded_step_ = passed;
-        deadline_ = world_.now() + step.within;
+        deadline_ = world_.now() + step.within.value();
     }
 }
 
@@ -186,7 +186,7 @@ void StepChecks::on_conditions() {
     // A repair by a timer may be what the next wait is about.
     for (PlannedRound& planned : rounds_of(bounded_step_)) {
         if (std::exchange(planned.was_late, false) || deadline_)
-            deadline_ = world_.now() + parts_.steps[bounded_step_].within;
+            deadline_ = world_.now() + parts_.steps[bounded_step_].within.value();
     }
 }
 
@@ -429,7 +429,7 @@ void StepChecks::add_evidence(const PlannedRound& planned, const Round& round) {
                            [&](Duration time) { return of(nanos_of(time)); });
     if (round.form == CheckForm::When) {
         if (is_bounded(*round.step))
-            one.margin = nanos_of(std::max(round.step->within - round.time, Duration()));
+            one.margin = nanos_of(std::max(round.step->within.value() - round.time, Duration()));
     } else if (round.form != CheckForm::Measure && has_bound(*planned.question)) {
         one.margin = margin_of(*planned.question, round.nearest);
     }

@@ -24,6 +24,13 @@ bool may_do_nothing(const Action& action) {
            std::ranges::any_of(targets_of(action), &Target::may_be_nobody);
 }
 
+// What a step asks for: an effect, its whole time, and servers although it has may_be_nobody.
+enum class AskedOfStep : uint8_t { ItsEffect, ItsSpan, ItsTarget };
+Requirements::Key key_of(const Step& step, AskedOfStep part) {
+    return {RequirementKind::OfStep,
+            uint64_t{step.written->number} * 3 + static_cast<uint8_t>(part)};
+}
+
 std::string note_on(const Step& step, const std::string& why) {
     return fmt::format("{}: the step had no effect: {}", place_in_file(step), why);
 }
@@ -186,15 +193,21 @@ void StepEffects::before_action(const Step& step, bool is_denied) {
     // The messages and snapshots of real servers are not counted here.
     const bool is_unseen = sign == Sign::Hindered || sign == Sign::Sent || sign == Sign::Snapshots;
     if (is_unseen && !world_.node(0).capabilities().simulated) return;
-    entry_ = &world_.pending_notes().enter({PendingNotes::Kind::Effect, step.written->number},
-                                           [&] { return note_on(step, words_without(sign)); });
-    if (is_denied) entry_->set_done();
+    entry_ = &world_.requirements().enter(key_of(step, AskedOfStep::ItsEffect), nullptr,
+                                          [&] { return note_on(step, words_without(sign)); });
+    if (is_denied) entry_->meet();
 }
 
-void StepEffects::after_action(const Step& step, const std::vector<uint32_t>& servers) {
+void StepEffects::after_action(const Step& step, const std::vector<uint32_t>& servers,
+                               const std::string& missed) {
     const Action& action = step.action.value();
+    if (step.written && !step.may_be_idle && may_do_nothing(action)) {
+        Requirements::Entry& target = world_.requirements().enter(
+            key_of(step, AskedOfStep::ItsTarget), nullptr, [&] { return note_on(step, missed); });
+        if (missed.empty()) target.meet();
+    }
     const std::optional<Duration> span = planned_span_of(action);
-    const bool is_open = entry_ != nullptr && !entry_->is_done();
+    const bool is_open = entry_ != nullptr && entry_->times_met == 0;
     if (!step.written || (!is_open && !span)) return;
     const std::vector<OngoingFaults::Fault> faults = ongoing_.begun_after(last_fault_);
     if (span) timed_[step.written->number] = {&step, world_.now() + *span, faults};
@@ -226,11 +239,11 @@ void StepEffects::look_at(Watched& watched) const {
     if (watched.requests.size() > kRequestsKept)
         watched.requests.erase(watched.requests.begin() + 1);
     for (const std::size_t request : watched.requests) {
-        if (requests_.is_done(request)) watched.entry->set_done();
+        if (requests_.is_done(request)) watched.entry->meet();
     }
     std::erase_if(watched.probes, [&](const auto& each) {
         const auto& [place, probe] = each;
-        if (count(watched.sign, place, world_.counts()) > probe.before) watched.entry->set_done();
+        if (count(watched.sign, place, world_.counts()) > probe.before) watched.entry->meet();
         if (watched.sign == Sign::Leadership) return !awaits_election();
         return probe.only_during && !ongoing_.is_ongoing(*probe.only_during);
     });
@@ -241,7 +254,7 @@ void StepEffects::look() {
         Watched& watched = each->second;
         look_at(watched);
         const bool is_over =
-            watched.entry->is_done() || (watched.probes.empty() && watched.requests.empty());
+            watched.entry->times_met > 0 || (watched.probes.empty() && watched.requests.empty());
         each = is_over ? open_.erase(each) : std::next(each);
     }
     if (open_.empty()) campaigns_end_ = {};
@@ -254,8 +267,7 @@ void StepEffects::give_up(Sign first) {
         if (watched.sign < first) return false;
         for (const std::size_t request : watched.requests) {
             if (const std::optional<Reason> why = requests_.refusal_of(request))
-                watched.entry->close(PendingNotes::Outcome::Refused,
-                                     note_on(*watched.step, why->words));
+                watched.entry->why = note_on(*watched.step, why->words);
         }
         return true;
     });
@@ -274,7 +286,7 @@ void StepEffects::end_of_faults(bool can_serve) {
         // Earlier rounds of a repeat have had their time.
         const auto is_later = [](uint32_t round) { return round > 1; };
         if (step.may_be_idle || std::ranges::any_of(step.rounds, is_later)) continue;
-        world_.pending_notes().enter({PendingNotes::Kind::Span, number}, [&] {
+        world_.requirements().enter(key_of(step, AskedOfStep::ItsSpan), nullptr, [&] {
             return fmt::format(
                 "{}: the recovery ended this fault before its {} were over; set a longer duration",
                 place_in_file(step), to_string(planned_span_of(step.action.value()).value()));

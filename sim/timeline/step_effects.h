@@ -1,4 +1,4 @@
-// Enters a pending note for each action of a file's steps, and closes each as done when it has had
+// Enters a requirement for each action of a file's steps, and meets each when it has had
 // an effect. A cut link on which nothing is sent has none, and neither has a refused request. Each
 // kind has a count that grows with its effect. This only reads, so a run is the same without it.
 #pragma once
@@ -32,8 +32,10 @@ class StepEffects {
     // `is_denied`: the file expects that it has no effect.
     void before_action(const Step& step, bool is_denied);
     // That of the present action; null if it has none.
-    PendingNotes::Entry* entry() const { return entry_; }
-    void after_action(const Step& step, const std::vector<uint32_t>& servers);
+    Requirements::Entry* entry() const { return entry_; }
+    // `missed`: see Faults::allowed_problem.
+    void after_action(const Step& step, const std::vector<uint32_t>& servers,
+                      const std::string& missed);
     // To be called after each event in which a fault may have ended, or awaits_election().
     void look();
     bool awaits_election() const { return world_.now() < campaigns_end_; }
@@ -71,7 +73,7 @@ class StepEffects {
     struct Watched {
         const Step* step = nullptr;
         Sign sign = Sign::Uptime;
-        PendingNotes::Entry* entry = nullptr;
+        Requirements::Entry* entry = nullptr;
         std::vector<std::size_t> requests = {};  // positions in the RequestLog
         std::map<OngoingFaults::Place, Probe> probes = {};
     };
@@ -93,7 +95,7 @@ class StepEffects {
     uint64_t last_fault_ = 0;  // these three: before the action
     std::size_t requests_before_ = 0;
     RunCounts counts_;
-    PendingNotes::Entry* entry_ = nullptr;
+    Requirements::Entry* entry_ = nullptr;
     Instant campaigns_end_;
     std::map<uint32_t, Watched> open_;  // these two: by WrittenStep::number
     std::map<uint32_t, Timed> timed_;

@@ -106,7 +106,7 @@ void StepNotes::add_remarks(std::span<const PlannedRound> rounds, TimelineEviden
         std::string why = fmt::format(
             "{}{}: {}", place_in_file(*round.step),
             is_whole ? "" : ", in its part \"" + brief_words(*round.question) + "\"", round.note);
-        record->unmet.push_back({RequirementKind::Step, remark_key_of(check), std::move(why)});
+        record->unmet.push_back({RequirementKind::OfStep, remark_key_of(check), std::move(why)});
     }
 }
 

@@ -7,6 +7,7 @@
 #include <type_traits>
 
 #include "core/base/text.h"
+#include "sim/fault/targets.h"
 #include "sim/record/oracles.h"
 #include "sim/timeline/check_values.h"
 #include "sim/timeline/step_reasons.h"
@@ -22,11 +23,11 @@ std::string without_digits(std::string text) {
 }
 
 // What the step has asked for.
-std::string demand_words(Demand demand, const Step& step, const Expect& question) {
+std::string demand_words(Demand demand, Duration waited, const Expect& question) {
     const std::string what = question_words(question);
     switch (demand) {
         case Demand::Within:
-            return fmt::format("waited {} for {}", to_string(step.within), what);
+            return fmt::format("waited {} for {}", to_string(waited), what);
         case Demand::FromNowOn:
             return fmt::format("expected {} from now on", what);
         case Demand::AllTheTime:
@@ -125,6 +126,8 @@ bool Timeline::due(const Step& step) {
     if (!condition_started_) {
         condition_started_ = true;
         condition_since_ = parts_.world.now();
+        patience_ = step.within.value_or(parts_.stuck_after);
+        if (!step.within) progress_ = progress_towards(*step.when);
         checks_.on_waiting(position_);
     }
     if (condition_is_true(step)) {
@@ -133,9 +136,15 @@ bool Timeline::due(const Step& step) {
         return true;
     }
     repeat_transfer(*step.when);
-    const Instant limit = condition_since_ + step.within + parts_.timing.grace(step.within);
-    if (parts_.world.now() >= limit) {
-        Failure failure = failure_of(Demand::Within, step, *step.when, parts_.questions, servers_);
+    const auto limit = [&] {
+        return condition_since_ + patience_ + parts_.timing.grace(patience_);
+    };
+    const Wait wait = parts_.world.now() < limit() ? Wait::GoesOn
+                      : step.within                ? Wait::Fails
+                                                   : judge_wait(*step.when);
+    if (wait != Wait::GoesOn) {
+        Failure failure = failure_of(Demand::Within, *step.when, parts_.questions, servers_);
+        failure.is_undecided = wait == Wait::Undecided;
         if (is_fleeting(*step.when))
             failure.excuse = "real servers may pass this state between two looks";
         fail(step, failure);
@@ -143,8 +152,44 @@ bool Timeline::due(const Step& step) {
         return false;
     }
     waiting_ = true;
-    remind(limit);
+    remind(limit());
     return false;
+}
+
+Timeline::Progress Timeline::progress_towards(const Expect& awaited) const {
+    const Clients::Counts& counts = parts_.clients.counts();
+    Progress now{.answered = counts.ok, .unanswered = counts.fail + counts.info};
+    for (const Expect* each : leaves_of(awaited)) {
+        if (!each->of) {
+            now.reached +=
+                std::min(each->min, parts_.questions.answer(each->metric, each->since_mark));
+        } else if (each->of->kind == ServerQuestion::Kind::Number) {
+            for (const uint32_t server : servers_.asked(*each))
+                now.reached += std::min(each->min, servers_.number_at(server, *each).value_or(0));
+        }
+    }
+    return now;
+}
+
+// For a step without `within`, after each period of Parts::stuck_after. Our own Raft has known
+// timeouts, so it is stuck unless the condition comes nearer. Another one must also leave its
+// clients waiting.
+Timeline::Wait Timeline::judge_wait(const Expect& awaited) {
+    const Progress before = std::exchange(progress_, progress_towards(awaited));
+    const bool is_idle = parts_.clients.quiet() && progress_.unanswered == before.unanswered;
+    const bool serves =
+        progress_.answered > before.answered || (is_idle && parts_.questions.leader_is_healthy());
+    const bool needs_clients = std::ranges::any_of(leaves_of(awaited), [](const Expect* each) {
+        return each->metric == Metric::OperationsOk || each->metric == Metric::SnapshotsTaken;
+    });
+    if (progress_.reached <= before.reached && !(serves && needs_clients) &&
+        parts_.slow_until() <= parts_.world.now()) {
+        const bool has_known_timeouts = parts_.world.node(0).capabilities().known_timeouts;
+        return serves && !has_known_timeouts ? Wait::Undecided : Wait::Fails;
+    }
+    if (patience_ >= parts_.stuck_after * kPeriodsOfProgressMax) return Wait::Undecided;
+    patience_ = patience_ + parts_.stuck_after;
+    return Wait::GoesOn;
 }
 
 // What real servers have shown may be out of date, so they are asked again before a step acts.
@@ -154,12 +199,12 @@ bool Timeline::condition_is_true(const Step& step) {
     if (!parts_.timing.refresh()) return true;
     if (!is_true(question, parts_.questions, servers_)) return false;
     const Duration waited = parts_.world.now() - condition_since_;
-    if (waited <= step.within) return true;
+    if (!step.within || waited <= *step.within) return true;
     was_late_ = true;
     parts_.findings.unknown(kTimelineRule,
                             labelled(step, fmt::format("waited {} for {}, and {} are allowed; {}",
                                                        rounded(waited), question_words(question),
-                                                       to_string(step.within), kMachineMayBeSlow)),
+                                                       to_string(*step.within), kMachineMayBeSlow)),
                             number_of(step));
     return true;
 }
@@ -180,11 +225,10 @@ void Timeline::repeat_transfer(const Expect& awaited) {
     }
 }
 
-Timeline::Failure Timeline::failure_of(Demand demand, const Step& step, const Expect& whole,
-                                       const Questions& cluster,
+Timeline::Failure Timeline::failure_of(Demand demand, const Expect& whole, const Questions& cluster,
                                        const ServerQuestions& servers) const {
     const Expect question = deciding_part(whole, cluster, servers);
-    Failure failure{fmt::format("{}; {}", demand_words(demand, step, question),
+    Failure failure{fmt::format("{}; {}", demand_words(demand, patience_, question),
                                 answer_words(question, cluster, servers))};
     StepSignature signature(demand, question);
     FailedQuestion failed{question};
@@ -192,7 +236,7 @@ Timeline::Failure Timeline::failure_of(Demand demand, const Step& step, const Ex
     if (!question.parts.empty()) {
         for (const Expect& part : question.parts) {
             if (question.join != Expect::Join::AnyOf || !failure.excuse.empty()) break;
-            failure.excuse = failure_of(demand, step, part, cluster, servers).excuse;
+            failure.excuse = failure_of(demand, part, cluster, servers).excuse;
         }
     } else if (!question.of) {
         const uint64_t value = cluster.answer(question.metric, question.since_mark);
@@ -305,7 +349,7 @@ bool Timeline::check(Watch& watch) {
     if (has_new_failure_ && is_cut_short_) return false;
     // The statuses of real servers are from different moments.
     if (parts_.timing.refresh() && is_true(question, span.cluster, span.servers)) {
-        const std::string demand = demand_words(Demand::AllTheTime, step, question);
+        const std::string demand = demand_words(Demand::AllTheTime, {}, question);
         parts_.findings.unknown(
             kTimelineRule,
             labelled(step,
@@ -313,7 +357,7 @@ bool Timeline::check(Watch& watch) {
             number_of(step));
         return true;
     }
-    if (fail(step, failure_of(Demand::AllTheTime, step, question, span.cluster, span.servers)))
+    if (fail(step, failure_of(Demand::AllTheTime, question, span.cluster, span.servers)))
         leave_out_the_rest();
     return false;
 }
@@ -361,9 +405,9 @@ FailedTimeline Timeline::with_broken_limit(const std::string& story,
 
 std::optional<FailedTimeline> Timeline::failure(const std::string& story) const {
     if (!first_failure_) return std::nullopt;
-    const auto& [fact, reason, signature, excuse, is_timeless] = *first_failure_;
-    FailedTimeline failed{story, fact, reason,
-                          signature.empty() ? without_digits(fact) : signature};
+    const Failure& first = *first_failure_;
+    FailedTimeline failed{story, first.fact, first.reason,
+                          first.signature.empty() ? without_digits(first.fact) : first.signature};
     log_.fill(&failed);
     return failed;
 }
@@ -425,7 +469,8 @@ void Timeline::carry_out(const Step& step) {
         step.written && is_request_denied(steps_, position_of(step), parts_.questions, servers_));
     begin(step, *step.action);
     parts_.effects.after_action(
-        step, actor.selected.empty() ? std::vector<uint32_t>() : actor.selected[0].positions);
+        step, actor.selected.empty() ? std::vector<uint32_t>() : actor.selected[0].positions,
+        parts_.faults.allowed_problem());
     parts_.faults.act_for(nullptr);
     parts_.faults.log_to(log);
     give_names(*step.action, actor);
@@ -434,10 +479,6 @@ void Timeline::carry_out(const Step& step) {
         log_.add_selection(position_of(step), target, positions);
     }
     if (!parts_.faults.problem().empty()) fail(step, {parts_.faults.problem()});
-    const std::string& allowed = parts_.faults.allowed_problem();
-    if (allowed.empty() || ++missed_targets_.steps > 1) return;
-    missed_targets_.first =
-        fmt::format("{} s: {}", to_string(parts_.world.now()), labelled(step, allowed));
 }
 
 void Timeline::carry_out(const Invoke& invoke, const Step& step) {
@@ -474,7 +515,7 @@ void Timeline::carry_out(const ChangeDisk& change, const Step& step) {
 
 void Timeline::carry_out(const Expect& expect, const Step& step) {
     if (!is_true(expect, parts_.questions, servers_)) {
-        fail(step, failure_of(Demand::Now, step, expect, parts_.questions, servers_));
+        fail(step, failure_of(Demand::Now, expect, parts_.questions, servers_));
         return;
     }
     note_servers(step, expect);
@@ -490,7 +531,7 @@ void Timeline::carry_out(const Always& always, const Step& step) {
     Questions cluster = parts_.questions;
     cluster.forget_outages();
     if (!is_true(question, cluster, servers_)) {
-        if (fail(step, failure_of(Demand::FromNowOn, step, question, cluster, servers_)))
+        if (fail(step, failure_of(Demand::FromNowOn, question, cluster, servers_)))
             leave_out_the_rest();
         return;
     }
@@ -568,8 +609,10 @@ bool Timeline::fail(const Step& step, const Failure& failure) {
         {.kind = TraceKind::Check, .topic = TraceTopic::StepFails, .gist = step.label},
         "fails: " + message);
     parts_.findings.now(moment().event, moment().at);
-    const std::string excuse =
+    std::string excuse =
         was_late_ ? "an earlier step was late" : parts_.timing.excuse(failure.excuse);
+    if (failure.is_undecided && !parts_.findings.expects(kTimelineRule, message))
+        excuse = "the cluster is not stuck, so give this step a bound with within";
     if (!excuse.empty() && !failure.is_timeless) {
         parts_.findings.unknown(kTimelineRule, message + "; " + excuse, number_of(step));
         if (!first_failure_) first_failure_ = failure;

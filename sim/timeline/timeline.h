@@ -43,6 +43,8 @@ class Timeline {
         StepCauses::Times times;
         bool beyond_limit = false;  // see Setup
         std::optional<Nemesis>* nemesis = nullptr;
+        Duration stuck_after;  // a step without `within` looks for progress after each such time
+        std::function<Instant()> slow_until;  // see SlowWork::explains_until
     };
     Timeline(const Parts& parts, std::vector<Step> steps);
 
@@ -69,9 +71,13 @@ class Timeline {
     FailedTimeline with_broken_limit(const std::string& story, const std::string& fact) const;
     // To be called after each event in which a fault may have begun or ended.
     void on_conditions();
-    // Adds the evidence of the checks to `record`, and their notes if `record->has_account`.
+    // Adds the evidence of the checks to `record`, and what they have not tested if
+    // `record->has_account`.
     void end_of_run(bool has_limits, RunRecord* record);
-    const MissedTargets& missed_targets() const { return missed_targets_; }
+    // Ends the Always steps of the recovery, before a fault that the scenario does not have.
+    void end_all_watches() {
+        end_watches([](const Watch&) { return true; }, true);
+    }
 
  private:
     // A part of an Always that is in force.
@@ -88,9 +94,18 @@ class Timeline {
         std::string signature = {};  // empty: the fact
         std::string excuse = {};     // why it does not count for real servers; empty: it does
         bool is_timeless = false;    // no delay of a machine excuses it
+        bool is_undecided = false;
     };
+    struct Progress {
+        uint64_t reached = 0;  // the sum of the counts that a condition waits for
+        uint64_t answered = 0;
+        uint64_t unanswered = 0;
+    };
+    enum class Wait : uint8_t { GoesOn, Fails, Undecided };
 
     bool due(const Step& step);
+    Progress progress_towards(const Expect& awaited) const;
+    Wait judge_wait(const Expect& awaited);
     bool condition_is_true(const Step& step);
     void do_step(const Step& step);
     void trace_step(const Step& step);
@@ -100,8 +115,8 @@ class Timeline {
     void begin(const Step& step, const Action& action);
     void give_names(const Action& action, const Faults::Actor& actor);
     void note_servers(const Step& step, const Expect& question);
-    Failure failure_of(Demand demand, const Step& step, const Expect& whole,
-                       const Questions& cluster, const ServerQuestions& servers) const;
+    Failure failure_of(Demand demand, const Expect& whole, const Questions& cluster,
+                       const ServerQuestions& servers) const;
     void carry_out(const Always& always, const Step& step);
     void carry_out(const Invoke& invoke, const Step& step);
     void carry_out(const ChangeDisk& change, const Step& step);
@@ -141,7 +156,8 @@ class Timeline {
     Instant previous_done_;
     Instant condition_since_;
     bool condition_started_ = false;
-    MissedTargets missed_targets_;
+    Duration patience_;                     // how long the present condition may take
+    Progress progress_;                     // when that was last set
     std::map<std::string, Instant> marks_;  // by name; the last one also without a name
 };
 

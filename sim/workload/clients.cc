@@ -38,9 +38,10 @@ bool is_store_that_promises_service(World& world) {
     return !can.uses_our_machine && can.replaces_leaders;
 }
 
-PendingNotes::Entry& entry_of_watches(World& world) {
-    return world.pending_notes().enter({PendingNotes::Kind::Watches, 0},
-                                       [] { return "clients: no watch was told of a change"; });
+Requirements::Entry& entry_of_watches(World& world) {
+    return world.requirements().enter({RequirementKind::OfOperation, UINT64_MAX}, "clients", [] {
+        return "no watch was told of a change; let clients write, or remove watches";
+    });
 }
 
 }  // namespace
@@ -334,7 +335,7 @@ std::optional<std::string> Client::talk(const Call& call) {
     }
 }
 
-bool Client::carry_out(const Call& call, bool counted, Instant due, PendingNotes::Entry* entry) {
+bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements::Entry* entry) {
     const Instant began = now();
     owner_.outages_.on_begin(began);
     if (!call.read_only()) owner_.write_outages_.on_begin(began);
@@ -400,7 +401,7 @@ void Client::wait_for_change(const std::string& question, const std::string& kno
     const std::size_t place =
         history.invoke(ClientId(position_ + 1), ++invoked_, {Call::Kind::Query, question}, now());
     const auto changed = talking([&] { return session_.watch(question, known); });
-    if (changed) entry_of_watches(owner_.world_).set_done();
+    if (changed) entry_of_watches(owner_.world_).meet();
     const auto outcome = changed ? OperationOutcome::Ok : OperationOutcome::Fail;
     history.complete(place, outcome, changed.value_or(""), now());
 }
@@ -509,11 +510,11 @@ void Clients::stop_outages(bool stopped) {
         each->set_stopped(stopped, world_.now(), world_.counts().events);
 }
 
-PendingNotes::Entry* Clients::enter(std::size_t kind) {
+Requirements::Entry* Clients::enter(std::size_t kind) {
     if (setup_.may_be_unanswered) return nullptr;
-    return &world_.pending_notes().enter({PendingNotes::Kind::Operations, kind}, [&] {
+    return &world_.requirements().enter({RequirementKind::OfOperation, kind}, "clients", [&] {
         return fmt::format(
-            "clients: no {} was answered before the recovery; if that is intended, add "
+            "no {} was answered before the recovery; if that is intended, add "
             "may_be_unanswered: true",
             name_of_kind(setup_, kind));
     });
@@ -524,8 +525,8 @@ std::size_t Clients::mark() {
     return marks_.size() - 1;
 }
 
-void Clients::count_answer(Instant began, uint64_t sent_in, PendingNotes::Entry* entry) {
-    if (entry != nullptr && answers_count_) entry->set_done();
+void Clients::count_answer(Instant began, uint64_t sent_in, Requirements::Entry* entry) {
+    if (entry != nullptr && answers_count_) entry->meet();
     counts_.newest_answered = std::max(counts_.newest_answered.value_or(began), began);
     for (std::size_t i = marks_.size() - 1; i > 0 && marks_[i].event >= sent_in; --i)
         ++marks_[i].earlier;

@@ -74,7 +74,7 @@ class Client final : public ClientTransport, private PatientLane::Host {
         Call command;
         ServerId first;  // the first server to ask; zero for any
         bool stick = false;
-        PendingNotes::Entry* entry = nullptr;  // is done when the operation is answered
+        Requirements::Entry* entry = nullptr;  // is done when the operation is answered
         // Only for the probe. It waits so long for the first server; zero: as for any other.
         Duration patience = {};
         bool keeps_alive = false;  // instead of `command`
@@ -132,7 +132,7 @@ class Client final : public ClientTransport, private PatientLane::Host {
     // `counted` is true if the operation already counts as open.
     void carry_out(const Extra& operation, bool counted);
     // Returns true if it was answered.
-    bool carry_out(const Call& call, bool counted, Instant due, PendingNotes::Entry* entry);
+    bool carry_out(const Call& call, bool counted, Instant due, Requirements::Entry* entry);
     bool probe_keep_alive();
     // When its next drawn operation is due.
     Instant next_due();
@@ -299,8 +299,8 @@ class Clients final : public ClientPort {
     // Returns false if the watcher of the client at this position still waits.
     bool watch(std::size_t position, const Call& call);
     // Null if the scenario allows that no operation is answered.
-    PendingNotes::Entry* enter(std::size_t kind);
-    void count_answer(Instant began, uint64_t sent_in, PendingNotes::Entry* entry);
+    Requirements::Entry* enter(std::size_t kind);
+    void count_answer(Instant began, uint64_t sent_in, Requirements::Entry* entry);
     // With a rate: the time of the next operation, and leaving out those before `time`.
     Instant next_by_rate() const;
     void skip_until(Instant time);

@@ -23,6 +23,7 @@ struct LibraryExports {
     bool own_clocks = true;  // not WT_SHARES_CLOCK
     bool hold_ups = false;
     bool own_linux = false;  // WT_OWN_SOCKETS_AND_FILES
+    bool crashes = true;     // not WT_SURVIVES_CRASHES
     // Its promises (wavetank_traits).
     bool replaces_leaders = false;
     bool completes_orders = false;
@@ -49,7 +50,8 @@ struct LibraryExports {
                                                         &LibraryExports::replaces_leaders,
                                                         &LibraryExports::completes_orders,
                                                         &LibraryExports::demotion,
-                                                        &LibraryExports::own_linux};
+                                                        &LibraryExports::own_linux,
+                                                        &LibraryExports::crashes};
 };
 
 // All are false until a system says otherwise, so a scenario that needs a new one is refused.
@@ -60,6 +62,7 @@ struct Capabilities {
     bool simulated = false;
     bool own_clocks = false;  // each server reads a simulated clock of its own
     bool hold_ups = false;    // it has goroutines that a scenario can hold up
+    bool crashes = false;     // a crash erases its memory
     // Faults of files have an effect (DiskChangeFacts::needs_sqlite).
     bool has_files = false;
     bool disk_errors = false;  // it survives a disk that fails or is full
@@ -103,6 +106,7 @@ struct Capabilities {
     bool backups = false;  // also restore and recovery
 
     // --- How it behaves ---
+    bool known_timeouts = false;  // it has no others than those of the scenario
     // It serves clients while a majority works, so it replaces a leader that cannot.
     bool replaces_leaders = false;
     bool completes_admin_requests = false;  // in a healthy cluster
@@ -116,6 +120,7 @@ struct Capabilities {
 constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
     return {.simulated = true,
             .own_clocks = true,
+            .crashes = true,
             .has_files = has_files,
             .disk_errors = true,
             .disk_damage = true,
@@ -141,6 +146,7 @@ constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
             .member_roles = true,
             .lease_reads = true,
             .backups = true,
+            .known_timeouts = true,
             .replaces_leaders = true,
             .completes_admin_requests = true};
 }
@@ -149,6 +155,7 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
     return {.simulated = true,
             .own_clocks = has.own_clocks,
             .hold_ups = has.hold_ups,
+            .crashes = has.crashes,
             .has_files = true,
             .disk_errors = has.disk_errors,
             .disk_damage = has.disk_damage,
@@ -170,7 +177,8 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
 
 // They show only their status.
 constexpr Capabilities capabilities_of_real_servers(bool on_this_machine) {
-    return {.shows_state = true,
+    return {.crashes = true,
+            .shows_state = true,
             .shows_leader = true,
             .uses_our_machine = true,
             .applications = true,
@@ -183,6 +191,7 @@ constexpr Capabilities capabilities_of_real_servers(bool on_this_machine) {
             .demotion = true,
             .member_roles = true,
             .backups = true,
+            .known_timeouts = true,
             .replaces_leaders = true,
             .completes_admin_requests = true};
 }

@@ -22,7 +22,7 @@
 #include "sim/network/network.h"
 #include "sim/observe/observation.h"
 #include "sim/record/metrics.h"
-#include "sim/record/pending_notes.h"
+#include "sim/record/requirements.h"
 #include "sim/record/trace.h"
 #include "sim/world/conditions.h"
 #include "sim/world/held_messages.h"
@@ -82,7 +82,7 @@ class World {
     Instant time_of_next_event() { return queue_.empty() ? Instant::never() : queue_.first().at; }
     Instant now() const { return now_; }
     const RunCounts& counts() const { return counts_; }
-    PendingNotes& pending_notes() { return pending_notes_; }
+    Requirements& requirements() { return requirements_; }
     PairCoverage& pair_coverage() { return pair_coverage_; }
     uint64_t digest() const { return digest_.value(); }
     void push(Instant at, EventQueue::What what) { queue_.push(at, what); }
@@ -351,7 +351,7 @@ class World {
     AnswerFilter* answer_filter_ = nullptr;
     LastRequests last_requests_;
     Reached reached_;
-    PendingNotes pending_notes_;
+    Requirements requirements_;
     PairCoverage pair_coverage_;
     const Node* given_to_ = nullptr;  // the input of the present event
 };

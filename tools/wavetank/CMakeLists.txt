@@ -94,6 +94,10 @@ if(wavetank_IS_TOP_LEVEL)
     endforeach()
     add_test(NAME saved_application COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/saved_failures_test.sh application
              $<TARGET_FILE:wavetank> $<TARGET_FILE:student> $<TARGET_FILE:chat>)
+    foreach(part upgrade disks store deadlines)
+        add_test(NAME verdict_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/verdict_test.sh ${part}
+                 $<TARGET_FILE:wavetank>)
+    endforeach()
     foreach(part simulated limits limits_of_files left_out real)
         add_test(NAME measure_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/measure_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:student> $<TARGET_FILE:student_with_bug>)

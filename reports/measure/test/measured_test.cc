@@ -23,7 +23,7 @@ MeasuredCell thousand_runs() {
 
 Verdict verdict_with(MeasuredCell cell, const std::string& limit) {
     cell.limits = {limit};
-    return judged_limits(cell).at(0).verdict;
+    return judged_limits(cell).at(0).verdict();
 }
 
 TEST(Measured, LimitsAreExact) {

@@ -170,7 +170,7 @@ TEST(Swarm, AnOverloadWaitsForAPeriodOfService) {
     const wavetank::Setup setup = draw_swarm(656'365'382);
     ASSERT_TRUE(setup.liveness.throughput_period);
     ASSERT_GT(setup.options.lease_duration, Duration{});
-    EXPECT_EQ(run_simulation(setup, 656'365'382).verdict, Verdict::Pass);
+    EXPECT_EQ(run_simulation(setup, 656'365'382).verdict(), Verdict::Pass);
 }
 
 TEST(Swarm, OptionsAndMembersAreValid) {

@@ -111,7 +111,7 @@ void read_measure(const Block& block, Setup* setup) {
 
 void print_measure(const MeasureSetup& measure, TextTree* tree) {
     TextTree block;
-    if (measure.has_own_seeds()) block.add("seeds", measure.seeds);
+    if (measure.seeds != MeasureSetup().seeds) block.add("seeds", measure.seeds);
     if (measure.warmup != Duration{}) block.add("warmup", measure.warmup);
     if (!measure.figures.empty()) block.add("figure", measure.figures);
     for (const std::string& limit : measure.limits) block.add("limit", limit);

@@ -279,7 +279,7 @@ class Timeline {
                 block.error("within", "within needs a when; add one, or use at or after");
             }
         }
-        block.read("within", &step->within);
+        if (Duration within; block.read("within", &within)) step->within = within;
     }
 
     static void check_independent(const Block& block, const Step& step) {
@@ -486,7 +486,7 @@ TextTree print_step(const Step& step, const LinkQuality& network) {
     if (step.jitter > Duration{}) tree.add("jitter", step.jitter);
     if (step.when) {
         tree.add("when", print_fields(*step.when, {}, *scenario::Condition::descriptor()));
-        if (step.within != Step().within) tree.add("within", step.within);
+        if (step.within) tree.add("within", *step.within);
     }
     if (step.may_be_idle) tree.add("may_be_idle", true);
     if (has_own_label(step)) tree.add("label", step.label);

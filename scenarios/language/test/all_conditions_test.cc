@@ -148,7 +148,7 @@ TEST(AllConditions, HoldAndFail) {
         const auto holds = setup_of_text(from_shorthand(each.holds_after + asking(each.condition)));
         EXPECT_EQ(outcome_of(run_simulation(holds, 1)), "pass");
         const RunRecord failed = run_shorthand(each.fails_after + asking(each.condition));
-        EXPECT_EQ(failed.verdict, Verdict::Fail);
+        EXPECT_EQ(failed.verdict(), Verdict::Fail);
         EXPECT_THAT(outcome_of(failed), testing::StartsWith("asked: expected"));
         const auto asked = [](const wavetank::Setup& setup) {
             return std::get<Expect>(setup.timeline.at(setup.timeline.size() - 3).action.value());
@@ -204,7 +204,7 @@ TEST(AllConditions, TheResultRemarksIfNobodyWasAsked) {
 }
 
 TEST(OutageBound, CoversItsWholeSpanAndNoMore) {
-    const auto verdict = [](const std::string& text) { return run_shorthand(text).verdict; };
+    const auto verdict = [](const std::string& text) { return run_shorthand(text).verdict(); };
     const std::string bound = "always { holds { outage_max: '100ms' } ";
     EXPECT_EQ(verdict("|" + bound + "}; at: '1s' wait {}"), Verdict::Pass) << "the first election";
     EXPECT_EQ(verdict(kDark + bound + "lasts: '1s' }"), Verdict::Pass) << "an earlier outage";

@@ -108,10 +108,10 @@ TEST(AllFaults, ActOrSayThatTheyDidNot) {
         EXPECT_THAT(unmet_in(acted), Not(Contains(HasSubstr("(act)"))));
         EXPECT_THAT(step_warnings(setup), IsEmpty());
         const RunRecord without = run_shorthand(each.before + each.consequence);
-        EXPECT_TRUE(without.verdict == Verdict::Fail && without.timeline.has_value());
+        EXPECT_TRUE(without.verdict() == Verdict::Fail && without.timeline.has_value());
         if (each.idle_after.empty()) continue;
         const RunRecord idle = run_shorthand(each.idle_after + step + "after: '1s' wait {}");
-        if (idle.verdict == Verdict::Pass) {
+        if (idle.verdict() == Verdict::Pass) {
             EXPECT_THAT(unmet_in(idle), Contains(HasSubstr("(act): the step had no effect")));
         } else {
             EXPECT_THAT(outcome_of(idle), testing::StartsWith("act: "));
@@ -231,7 +231,7 @@ TEST(StepWarnings, NameStepsThatFailInEveryRun) {
         const auto setup =
             setup_of_text(from_shorthand(std::string("clients { count: 0 } |") + steps));
         EXPECT_EQ(step_warnings(setup).size(), 1U) << steps;
-        EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Fail) << steps;
+        EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Fail) << steps;
     }
 }
 

@@ -30,7 +30,7 @@ TEST(Explain, AWholeScenario) {
         "5 servers; 2 can fail without losing the majority.\n"
         "\n"
         "Timeline\n"
-        "    1. As soon as there is a leader (within 1m): crash the leader (restart_after: "
+        "    1. As soon as there is a leader: crash the leader (restart_after: "
         "\"2s\").\n"
         "    2. 1s later: set the mark. (later)\n"
         "Then the faults stop, and there must be a leader within 5s, an answer within 10s, and the "
@@ -65,8 +65,7 @@ TEST(Explain, Steps) {
         {"expect { metric: MESSAGES min: 2 max: 5 }",
          "Expect that the number of messages between servers is 2 to 5."},
         {"expect { leader_is: 2 }", "Expect that server 2 leads."},
-        {"when { committed: 10 }",
-         "As soon as the highest commit index is at least 10 (within 1m): go on."},
+        {"when { committed: 10 }", "As soon as the highest commit index is at least 10: go on."},
         {"clone_disk { target { servers: 1 } from { leader: true } }",
          "Give server 1 a copy of the disk of the leader."},
         {"transfer { to { servers: [2] } }",

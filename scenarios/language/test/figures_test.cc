@@ -92,7 +92,7 @@ TEST(Figures, AnOutageGoesOnWhenOperationsAreGivenUp) {
 TEST(Figures, ARunThatEndsEarlyHasNone) {
     FigureValues values;
     const auto setup = setup_of_text(R"(step { at: "2s" expect { no_leader: true } })");
-    EXPECT_EQ(run_simulation(setup, 1, {.figures = &values}).verdict, Verdict::Fail);
+    EXPECT_EQ(run_simulation(setup, 1, {.figures = &values}).verdict(), Verdict::Fail);
     EXPECT_TRUE(values.empty());
 }
 

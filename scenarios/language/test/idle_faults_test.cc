@@ -35,7 +35,6 @@ TEST(IdleFaults, AMessageFaultThatHappensPasses) {
         const RunRecord record =
             run_with("message_fault { from: 1 to: 2 number: 3 fate: " + fate + "}");
         EXPECT_EQ(outcome_of(record), "pass");
-        EXPECT_EQ(record.missed_targets.steps, 0U);
     }
     int corrupted = 0;
     for (int number = 1; number <= 10; ++number) {
@@ -61,8 +60,14 @@ TEST(IdleFaults, AFileMayAllowThat) {
     const RunRecord record =
         run_with("message_fault { from: 1 to: 2 number: 1000000 fate: LOST may_be_nobody: true }");
     EXPECT_EQ(outcome_of(record), "pass");
-    EXPECT_EQ(record.missed_targets.steps, 1U);
-    EXPECT_THAT(record.missed_targets.first, HasSubstr("line 2: the fault of message 1000000"));
+}
+
+TEST(IdleFaults, AStepThatMayFindNobodyMustFindSomebodyOnce) {
+    const std::string crash = "crash { target { leader: true may_be_nobody: true } }";
+    EXPECT_THAT(unmet_in(run_with("step { " + crash + " }")),
+                Contains("line 2: the step had no effect: there is no leader"));
+    EXPECT_THAT(unmet_in(run_with("step { may_be_idle: true " + crash + " }")),
+                Not(Contains(StartsWith("line 2"))));
 }
 
 TEST(IdleFaults, ALoggedFaultAllowsIt) {
@@ -76,31 +81,25 @@ TEST(IdleFaults, ALoggedFaultAllowsIt) {
 }
 
 TEST(IdleFaults, TheResultNamesWhatChanceHasLeftOut) {
-    const Check no_fault{"random faults", "none occurred"};
-    EXPECT_THAT(run_with(R"(nemesis { interval { constant: "1h" } crash: 1 })").checks,
-                Contains(no_fault));
-    EXPECT_THAT(run_with(R"(nemesis { interval { constant: "300ms" } clog: 1 })").checks,
-                Not(Contains(no_fault)));
-    const auto unused = [](const char* link) {
-        return Contains(Check{link, "its settings applied to no message"});
-    };
-    EXPECT_THAT(run_with(R"(link { from: 2 to: 3 quality { loss: "1%" } }
-                            link { from: 1 to: 3 quality { loss: "1%" } })")
-                    .checks,
-                AllOf(unused("the link from server 2 to server 3"),
-                      Not(unused("the link from server 1 to server 3"))));
+    EXPECT_THAT(unmet_in(run_with(R"(nemesis { interval { constant: "1h" } crash: 1 })"), true),
+                ElementsAre(StartsWith("line 2: nemesis: no run had a fault of the kind crash")));
+    EXPECT_THAT(unmet_in(run_with(R"(nemesis { interval { constant: "300ms" } clog: 1 })"), true),
+                ElementsAre());
+    EXPECT_THAT(unmet_in(run_with(R"(link { from: 2 to: 3 quality { loss: "1%" } }
+                                     link { from: 1 to: 3 quality { loss: "1%" } })")),
+                AllOf(Contains(StartsWith("line 2: link: its settings applied to no message")),
+                      Not(Contains(StartsWith("line 3: link")))));
 }
 
 TEST(IdleFaults, ALibraryDoesNotLoseRandomFaultsInSilence) {
     wavetank::Setup some = setup_of_text("nemesis { crash: 1 transfer: 1 crash_at_writes: 9 }");
     some.system.library = "other.so";
     leave_out_impossible_faults(&some);
-    EXPECT_THAT(some.system.faults_left_out, ElementsAre("transfer", "crash_at_writes"));
     EXPECT_EQ(unmet_need(some), "");
     some.system.library.clear();
-    EXPECT_THAT(run_simulation(some, 1).checks,
-                Contains(Check{"the random faults transfer, crash_at_writes",
-                               "the system does not support them"}));
+    EXPECT_THAT(unmet_in(run_simulation(some, 1), true),
+                AllOf(Contains(HasSubstr("does not support transfer")),
+                      Contains(HasSubstr("does not support crash_at_writes"))));
     wavetank::Setup all = setup_of_text("nemesis { swap_disk: 1 }");
     all.system.library = "other.so";
     leave_out_impossible_faults(&all);

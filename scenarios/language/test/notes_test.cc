@@ -222,8 +222,8 @@ TEST(Notes, AgreeWithControlRuns) {
     for (uint64_t seed = 1; seed <= 120; ++seed) {
         const Drawn drawn = draw_timeline(seed);
         const RunRecord real = run_shorthand(drawn.real, seed);
-        if (real.verdict != Verdict::Pass) continue;
-        const bool needs_no_server = run_shorthand(drawn.control, seed).verdict == Verdict::Pass;
+        if (real.verdict() != Verdict::Pass) continue;
+        const bool needs_no_server = run_shorthand(drawn.control, seed).verdict() == Verdict::Pass;
         EXPECT_EQ(testing::Matches(testing::Contains(HasSubstr("(claim)")))(unmet_in(real)),
                   needs_no_server)
             << "seed " << seed << ": " << drawn.real;

@@ -517,7 +517,7 @@ TEST(Parse, Steps) {
     EXPECT_FALSE(setup.timeline[1].action.has_value());
     EXPECT_EQ(setup.timeline[1].label, "pause for breath");
     EXPECT_FALSE(setup.timeline[2].action.has_value());
-    EXPECT_EQ(setup.timeline[2].within, seconds(60));
+    EXPECT_EQ(setup.timeline[2].within, std::nullopt);
 }
 
 TEST(Parse, RepetitionsAreWrittenOut) {

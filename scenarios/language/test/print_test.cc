@@ -51,7 +51,7 @@ TEST(Print, RandomFaultsComeBackAsSteps) {
         const auto again = parse_scenario(print_scenario(setup), "printed");
         ASSERT_TRUE(again.ok()) << seed << ": " << again.error().message;
         const RunRecord planned = run_simulation(again.value(), seed);
-        EXPECT_NE(planned.verdict, Verdict::Fail) << seed << planned.findings[0].message;
+        EXPECT_NE(planned.verdict(), Verdict::Fail) << seed << planned.findings[0].message;
         ++with_faults;
         same += planned.messages_sent == random.messages_sent ? 1 : 0;
     }

@@ -246,7 +246,7 @@ void try_lines_of_the_guide(uint64_t seeds) {
         ++tried;
         if (!words.starts_with('"')) continue;
         const auto untrue = recipe_in(kContexts.at(words).second, match[2].str());
-        EXPECT_EQ(run_simulation(untrue, 1).verdict, Verdict::Fail);
+        EXPECT_EQ(run_simulation(untrue, 1).verdict(), Verdict::Fail);
     }
     EXPECT_GE(tried, 15);
 }

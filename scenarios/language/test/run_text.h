@@ -37,7 +37,7 @@ inline std::string outcome_of_text(const std::string& text) {
 inline std::vector<std::string> unmet_in(const RunRecord& record, bool of_faults = false) {
     std::vector<std::string> words;
     for (const Unmet& unmet : record.unmet) {
-        if ((unmet.kind == RequirementKind::Fault) == of_faults) words.push_back(unmet.why);
+        if ((unmet.kind == RequirementKind::OfFault) == of_faults) words.push_back(unmet.why);
     }
     return words;
 }

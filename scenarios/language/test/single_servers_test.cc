@@ -130,7 +130,7 @@ TEST(ServerConditions, WhatCannotBeJudgedIsNoPass) {
         "clients { count: 0 }\n"
         R"(step { at: "1s" expect {
         key { name: "x" exists: false } } })");
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Pass);
     setup.system.library = "other.so";
     EXPECT_THAT(unmet_need(setup), HasSubstr("their keys (line 2)"));
     setup.system = {};

@@ -35,7 +35,7 @@ TEST(SwarmFile, TheFileGivesTheSameRun) {
         ASSERT_TRUE(again.ok()) << again.error().message;
         const RunRecord drawn = run_simulation(setup, seed);
         EXPECT_EQ(run_simulation(again.value(), seed).digest, drawn.digest) << seed;
-        EXPECT_EQ(drawn.verdict, Verdict::Pass) << seed;
+        EXPECT_EQ(drawn.verdict(), Verdict::Pass) << seed;
     }
 }
 

@@ -72,7 +72,7 @@ Lines premise_in(const Lines& lines) {
     };
     const Setup whole = without(SIZE_MAX);
     const RunRecord failure = run_simulation(whole, 1);
-    CHECK(failure.verdict == Verdict::Fail);
+    CHECK(failure.verdict() == Verdict::Fail);
     const SetupFilter keeps = keeps_premise_of(whole, failure);
     Lines premise;
     for (std::size_t i = 0; i < lines.size(); ++i) {

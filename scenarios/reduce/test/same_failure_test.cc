@@ -15,7 +15,7 @@ bool fail_alike(const std::string& original, const std::string& changed) {
     const Setup second = parse_scenario("story: \"s\" " + changed, "f").value();
     const RunRecord failure = run_simulation(first, 1);
     const RunRecord other = run_simulation(second, 1);
-    CHECK(failure.verdict == Verdict::Fail && other.verdict == Verdict::Fail);
+    CHECK(failure.verdict() == Verdict::Fail && other.verdict() == Verdict::Fail);
     return SameFailure(failure).matches(other);
 }
 

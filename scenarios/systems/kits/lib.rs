@@ -81,11 +81,12 @@ pub struct Check {
     pub what: String,
     /// Why the run could not check it. `None` means that it was checked.
     pub missing_because: Option<String>,
-    /// 0, [`MAY_EXPLAIN_FAILURE`] or [`VOIDS_FAILURE`].
+    /// 0, [`MAY_EXPLAIN_FAILURE`], [`VOIDS_FAILURE`] or [`UNMET`].
     pub effect: i32,
 }
 pub const MAY_EXPLAIN_FAILURE: i32 = 1;
 pub const VOIDS_FAILURE: i32 = 2;
+pub const UNMET: i32 = 4;
 
 impl Host {
     /// Answers an [`Operation`] that has not found its key, or not the expected value.

@@ -583,7 +583,7 @@ void wavetank_describe(void*, wt_bytes message, char* text, size_t size) {
 
 // Its pipes and processes serve the simulation.
 int wavetank_traits() {
-    return WT_NO_MACHINE_CALLS;
+    return WT_NO_MACHINE_CALLS | WT_SURVIVES_CRASHES;
 }
 
 // The protocol does not tell who leads. This guess is only for faults that are to meet the leader.

@@ -117,6 +117,21 @@ TEST(FileSystem, ACrashTearsUnsyncedWrites) {
     EXPECT_THAT(kept, ElementsAre(0, 512, 1024));
 }
 
+TEST(FileSystem, ACrashInOrderKeepsTheFirstChangesOfAllFiles) {
+    std::set<std::string> kept;
+    for (uint64_t seed = 1; seed <= 50; ++seed) {
+        Disk disk(seed);
+        disk.append("b", "1");
+        disk.append("a", "2");
+        disk.append("b", "3");
+        disk.restart(CrashRule::InOrder);
+        std::string both = disk.text_of("a") + disk.text_of("b");
+        std::erase_if(both, [](char each) { return each < '1' || each > '3'; });
+        kept.insert(both);
+    }
+    EXPECT_THAT(kept, ElementsAre("", "1", "21", "213"));
+}
+
 TEST(FileSystem, NoLaterSyncStoresWhatAFailedOneHasLost) {
     Disk disk;
     disk.append("a", "first");

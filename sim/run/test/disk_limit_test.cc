@@ -76,7 +76,7 @@ TEST(DiskLimit, AScenarioMustSayThatItGoesBeyond) {
                   "fewer at a time, or set beyond_limit: true");
         setup.beyond_limit = true;
         const RunRecord beyond = run_simulation(setup, 3);
-        EXPECT_EQ(beyond.verdict, Verdict::Pass) << oracle_of(beyond);
+        EXPECT_EQ(beyond.verdict(), Verdict::Pass) << oracle_of(beyond);
         EXPECT_EQ(beyond.changes_done, 0u);
     }
 }
@@ -89,7 +89,7 @@ TEST(DiskLimit, LivenessIsOwedOnlyWithinIt) {
                                           {},
                                           std::nullopt};
     const RunRecord mended = run_simulation(setup, 3);
-    EXPECT_EQ(mended.verdict, Verdict::Pass) << "the healing mends disks: " << oracle_of(mended);
+    EXPECT_EQ(mended.verdict(), Verdict::Pass) << "the healing mends disks: " << oracle_of(mended);
 }
 
 // --- Rules that also hold beyond the limit, each broken by an invented start ---

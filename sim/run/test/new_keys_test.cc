@@ -32,7 +32,7 @@ TEST(NewKeys, EachSetHasItsTimeAndIsReadAfterTheRecovery) {
     const std::map<std::string, int> once = {{"7.k0", 1}, {"7.k1", 1}, {"8.k0", 1}, {"8.k1", 1},
                                              {"9.k0", 1}, {"9.k1", 1}, {"probe", 1}};
     EXPECT_EQ(reads, once);
-    EXPECT_EQ(simulation.finish().verdict, Verdict::Pass);
+    EXPECT_EQ(simulation.finish().verdict(), Verdict::Pass);
 }
 
 }  // namespace

@@ -38,14 +38,14 @@ RunRecord short_run_of(const MakeMachine& machine) {
 }
 
 TEST(RecoveryTrial, FindsAStateThatTheRecoveryLoses) {
-    EXPECT_EQ(short_run_of(make_machine<KvMachine>).verdict, Verdict::Pass);
+    EXPECT_EQ(short_run_of(make_machine<KvMachine>).verdict(), Verdict::Pass);
     const Finding found = short_run_of(make_machine<OurStoreSavesNothing>).findings.at(0);
     EXPECT_EQ(found.oracle, kBackupTruth);
     EXPECT_THAT(found.message, testing::HasSubstr("on a copy of the disk"));
 }
 
 TEST(RecoveryTrial, DoesNotMakeAnotherApplicationSave) {
-    EXPECT_EQ(short_run_of(make_machine<SavesNothing>).verdict, Verdict::Pass);
+    EXPECT_EQ(short_run_of(make_machine<SavesNothing>).verdict(), Verdict::Pass);
 }
 
 }  // namespace

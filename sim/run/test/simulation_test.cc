@@ -99,7 +99,8 @@ TEST(Simulation, SameSetupAndSeedAreTheSameRun) {
                                                {.trace = nullptr, .event_digests = &first_digests});
         const RunRecord second = run_simulation(
             rough_setup(), seed, {.trace = nullptr, .event_digests = &second_digests});
-        EXPECT_EQ(first.verdict, Verdict::Pass) << "seed " << seed << ": " << what_was_found(first);
+        EXPECT_EQ(first.verdict(), Verdict::Pass)
+            << "seed " << seed << ": " << what_was_found(first);
         EXPECT_EQ(first.digest, second.digest) << "seed " << seed;
         EXPECT_EQ(first_digests, second_digests) << "seed " << seed;
         EXPECT_EQ(first_digests.size(), first.events);
@@ -129,7 +130,7 @@ TEST(Simulation, WatchingChangesNothing) {
     without_oracles.oracles = false;
     const RunRecord unjudged = run_simulation(without_oracles, 4);
     EXPECT_EQ(unjudged.digest, plain.digest);
-    EXPECT_EQ(unjudged.verdict, Verdict::Unknown);
+    EXPECT_EQ(unjudged.verdict(), Verdict::Unknown);
     EXPECT_TRUE(has_finding(unjudged, "judgement", "nothing was checked"));
 }
 
@@ -350,7 +351,7 @@ TEST(Liveness, AFileDoesNotPassWithoutTheBareMajorityThatItAsksFor) {
         setup.servers = servers;
         setup.liveness.owed = owed;
         setup.liveness.bare_majority_first = true;
-        return run_simulation(setup, 1).verdict;
+        return run_simulation(setup, 1).verdict();
     };
     EXPECT_EQ(verdict(3, true), Verdict::Pass);
     EXPECT_EQ(verdict(2, true), Verdict::Unknown) << "no voter can be spared";
@@ -398,7 +399,7 @@ TEST(Liveness, IsNotJudgedWhenNotOwed) {
     EXPECT_TRUE(has_finding(record, "judgement", "no client operation was answered"));
     EXPECT_EQ(record.ended, Instant{} + seconds(1));
     setup.workload.clients = 0;
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass) << "it has no clients on purpose";
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Pass) << "it has no clients on purpose";
 }
 
 // The recovery also repairs the network of the clients.
@@ -410,7 +411,7 @@ TEST(Liveness, AnswersAfterTheRecoveryAreNotEnough) {
     EXPECT_EQ(record.verdict(), Verdict::Unknown) << what_was_found(record);
     EXPECT_TRUE(has_finding(record, "judgement", "answered before the recovery"));
     setup.workload.may_be_unanswered = true;
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Pass);
 }
 
 TEST(Liveness, CrashedAndCutOffServersComeBack) {
@@ -471,7 +472,7 @@ TEST(Simulation, AFailureOfLivenessDoesNotHideOneOfSafety) {
 TEST(Simulation, TheLogDecidesIfACheckDoesNotFitItsBudget) {
     wavetank::Setup setup = calm_setup();
     setup.linearizability.expansions_max = 0;
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Pass);
 
     setup.machine = make_machine<WrongReads>;
     const RunRecord record = run_simulation(setup, 1);
@@ -483,10 +484,10 @@ TEST(Simulation, TheLogDecidesIfACheckDoesNotFitItsBudget) {
 TEST(Simulation, APartOfARunIsNotJudgedForWhatIsOwedAtTheEnd) {
     wavetank::Setup setup = calm_setup();
     setup.oracles = false;
-    ASSERT_EQ(run_simulation(setup, 1).verdict, Verdict::Unknown);
+    ASSERT_EQ(run_simulation(setup, 1).verdict(), Verdict::Unknown);
     Simulation simulation(setup, 1);
     simulation.run_until(300);
-    EXPECT_EQ(simulation.finish().verdict, Verdict::Pass);
+    EXPECT_EQ(simulation.finish().verdict(), Verdict::Pass);
 }
 
 struct NeverLoads final : WrongReads {
@@ -510,9 +511,9 @@ TEST(Simulation, AWrongRecoveryViolatesSafety) {
     setup.timeline = {{.at = milliseconds(600), .action = Recover{.target = {TargetKind::Leader}}}};
     EXPECT_EQ(run_simulation(setup, 1).findings.at(0).oracle, kBackupTruth);
     setup.known_failures = {{.rule = "timeline", .message = "cannot be loaded", .ends_run = true}};
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Fail);
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Fail);
     setup.known_failures[0].rule = kBackupTruth;
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Pass);
 }
 
 }  // namespace

@@ -21,7 +21,7 @@ Verdict verdict_of_answers(int64_t first, int64_t last, ThroughputRun run = {.pe
         add(i < last ? OperationOutcome::Ok : OperationOutcome::Info, run.end, wait);
     Findings findings;
     judge_throughput(history, run, findings);
-    return findings.kept().empty() ? Verdict::Pass : findings.kept().front().verdict;
+    return findings.kept().empty() ? Verdict::Pass : findings.kept().front().verdict();
 }
 
 TEST(ThroughputCheck, ThreeQuartersOfTheAnswersAreEnough) {

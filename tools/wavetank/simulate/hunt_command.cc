@@ -94,28 +94,14 @@ Overview::CauseRow row_of(const Runner& runner, const Hunt& hunt, const KnownCau
 }
 
 // A cause of an earlier hunt counts like a failed run.
-Judgement judgement_of(const Hunt& hunt, std::size_t causes, uint64_t runs, Session session) {
-    if (hunt.first_unknown()) {
-        const RunRecord& first = *hunt.first_unknown();
-        const Finding* finding = main_finding(first);
-        session.requirements.push_back(
-            {RequirementKind::Seed, first.scenario, hunt.file_of(first.scenario),
-             "all runs are judged", Requirement::State::Open,
-             fmt::format("{} not judged, such as seed {}: {}",
-                         counted(hunt.counts().unknown, "run was", "runs were"), first.seed,
-                         first_line_of(finding->message))});
-    }
-    return judge({.failed = causes}, std::move(session.requirements),
-                 session.interrupted ? "interrupted"
-                 : runs == 0         ? "no run was judged"
-                                     : "",
-                 hunt.known());
-}
-
 Overview overview_of(const Runner& runner, const Hunt& hunt, const std::vector<KnownCause>& causes,
                      const std::vector<FailedSeeds>& failures, uint64_t runs,
                      const Session& session) {
-    Judgement judgement = judgement_of(hunt, causes.size(), runs, session);
+    const char* missing = session.interrupted ? "interrupted"
+                          : runs == 0         ? "no run was judged"
+                                              : "";
+    Judgement judgement =
+        judge({.failed = causes.size()}, session.requirements, missing, hunt.known());
     Overview overview{.verdict = judgement.verdict,
                       .headline = fmt::format("{} in {}", counted(causes.size(), "cause", "causes"),
                                               counted(runs, "run", "runs")),
@@ -125,9 +111,9 @@ Overview overview_of(const Runner& runner, const Hunt& hunt, const std::vector<K
     uint64_t broken = 0;
     for (const Requirement& row : overview.requirements) {
         const bool is_broken = row.state == Requirement::State::Broken;
-        if (row.kind == RequirementKind::Runs)
+        if (row.kind == RequirementKind::OfRuns)
             overview.headline += is_broken ? "; a known failure is gone" : "; " + row.message;
-        if (row.kind == RequirementKind::Limit && is_broken) ++broken;
+        if (row.kind == RequirementKind::OfLimit && is_broken) ++broken;
     }
     if (broken > 0)
         overview.headline += "; " + counted(broken, "limit is broken", "limits are broken");
@@ -202,10 +188,10 @@ std::string hunt_json(const Overview& overview, const std::vector<KnownCause>& c
                                  {"file", printable(cause.file)}});
     }
     for (const Requirement& result : overview.requirements) {
-        if (result.kind == RequirementKind::Runs) continue;
-        all[result.kind == RequirementKind::File    ? "left_out"
-            : result.kind == RequirementKind::Limit ? "limits"
-                                                    : "notes"]
+        if (result.kind == RequirementKind::OfRuns) continue;
+        all[result.kind == RequirementKind::OfFile    ? "left_out"
+            : result.kind == RequirementKind::OfLimit ? "limits"
+                                                      : "notes"]
             .push_back({{"file", printable(result.file)},
                         {"name", printable(result.name)},
                         {"verdict", outcome_of(result)},
@@ -309,7 +295,7 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
         return kExitNotWritten;
     }
     Result<std::vector<Requirement>> rows =
-        searches ? hunt.requirements() : std::vector<Requirement>();
+        searches ? hunt.requirements() : results.value().problems();
     if (!rows.ok()) return rows.error();
     session.interrupted = runner.signal() != 0;
     session.requirements = selected.value().skipped;
@@ -366,8 +352,8 @@ Shrinking and explaining each new cause takes up to an extra minute. A known
 failure is counted, but is not reported as a cause.
 
 exit code: 0 no run failed, and the scenarios of earlier causes pass; 1 there
-are causes; 2 a run was not judged, or something was not tested; 64 wrong usage; 74 the folder cannot be
-used, or a report could not be written
+are causes; 2 a run was not judged, or something was not tested; 64 wrong
+usage; 74 the folder cannot be used, or a report could not be written
 )"),
 };
 

@@ -145,11 +145,11 @@ examples:
                 "end a run at a known failure, so that it causes no further failures"),
     row::option(option::kStrictKnown, "", "fail if a known failure does not occur in any run"),
     row::option(option::kStrictNotes, "",
-                "the verdict is unknown if there is a note: in all seeds, a step tested nothing or "
-                "had no effect"),
+                "the verdict is unknown if there is advice, such as that the random faults leave "
+                "clients no time"),
     row::option(option::kStrictSkipped, "",
-                "the verdict is unknown if a scenario is skipped because the system lacks a "
-                "feature, or if a limit is not checked"),
+                "the verdict is unknown if the system cannot run all of a scenario in a folder; a "
+                "file that you name is always required"),
     row::option(option::kSet, "PATH=VALUE",
                 "change a setting of the scenarios, such as servers=5; 'wavetank measure "
                 "--help=all' shows all forms"),
@@ -165,8 +165,8 @@ examples:
     row::option(option::kDir, "DIR",
                 "with --real: the folder for the servers' data; default: the temporary folder"),
     row::option(option::kUpgrade, "LIBRARY",
-                "with --system: each server runs this library after its first restart, to test a "
-                "rolling upgrade"),
+                "with --system: a rolling upgrade; each server runs this library after its first "
+                "restart, and the recovery restarts the others one by one"),
     row::option(option::kNoConformance, "",
                 "check only safety and liveness, not conformance to Wavetank's own Raft; for Raft "
                 "variants (docs/checks.md)"),

@@ -563,19 +563,17 @@ TEST_F(CiTest, TheRecipesForAnApplicationAndARaftKeepAnEarlyFailure) {
     }
 }
 
-TEST_F(CiTest, ANoteIsRedOnlyWithStrictNotes) {
+TEST_F(CiTest, AStepThatTestsNothingIsRed) {
     write("idle.textproto",
           R"(story: "x" duration: "1s" step { at: "1s" expect { metric: TERM min: 0 } })");
-    const auto has_note = HasSubstr("NOTE idle.textproto, line 1: ");
-    const Ended plain = real("run idle.textproto --quiet");
-    EXPECT_EQ(plain.code, 0);
-    EXPECT_THAT(plain.out, has_note);
-    const std::string strict = "run idle.textproto --seeds 1..4 --strict-notes";
-    EXPECT_EQ(real(strict + " --shard 1/2 --json parts/1.json").code, 0);
-    EXPECT_EQ(real(strict + " --shard 2/2 --json parts/2.json").code, 0);
+    const auto has_note = HasSubstr("UNKNOWN idle.textproto, line 1: ");
+    const std::string run = "run idle.textproto --seeds 1..4";
+    EXPECT_EQ(real(run + " --shard 1/2 --json parts/1.json").code, 2);
+    EXPECT_EQ(real(run + " --shard 2/2 --json parts/2.json").code, 2);
     for (const std::string& command :
-         {strict, strict + " --merge parts",
-          std::string("hunt idle.textproto --duration 1s --strict-notes")}) {
+         {run + " --quiet", run + " --merge parts",
+          std::string("hunt idle.textproto --duration 1s"),
+          std::string("hunt idle.textproto --out merged --merge hunt")}) {
         const Ended red = real(command + " --junit a.xml");
         EXPECT_EQ(red.code, 2) << command;
         EXPECT_THAT(red.out, AllOf(StartsWith("UNKNOWN"), has_note));
@@ -617,19 +615,20 @@ step { when { operations_ok: 20 } mark {} }
 step { partition { shape: ISOLATE target { leader: true } } }
 step { when { leader_exists: true } measure { name: "failover" } })");
     const Ended plain = real("measure zero.textproto --seeds 1..3");
-    EXPECT_EQ(plain.code, 0);
+    EXPECT_EQ(plain.code, 2);
     EXPECT_THAT(plain.out, HasSubstr("line 4: it measured 0 ms"));
-    EXPECT_EQ(real("measure zero.textproto --seeds 1..3 --strict-notes").code, 2);
 }
 
-TEST_F(CiTest, WhatOneSeedHasDoneGetsNoNote) {
+TEST_F(CiTest, FurtherSeedsGiveAStepItsEffect) {
     write("some.textproto",
           R"(story: "x" duration: "0s" step { at: "1s" transfer { to { servers: 3 } } })");
-    std::set<int> codes;
-    for (int seed = 1; seed <= 8; ++seed)
-        codes.insert(real("run some.textproto --strict-notes --seed " + std::to_string(seed)).code);
-    EXPECT_THAT(codes, ElementsAre(0, 2));
-    EXPECT_EQ(real("run some.textproto --strict-notes --seeds 1..8").code, 0);
+    std::set<bool> is_idle;
+    for (int seed = 1; seed <= 8; ++seed) {
+        const std::string words = " some.textproto --seed " + std::to_string(seed);
+        is_idle.insert(real("replay" + words).out.find("had no effect") != std::string::npos);
+        EXPECT_EQ(real("run" + words).code, 0) << seed;
+    }
+    EXPECT_THAT(is_idle, ElementsAre(false, true));
 }
 
 TEST_F(CiTest, UnservedRunsAreRedOnlyIfTheyAlsoElectNobody) {
@@ -650,6 +649,7 @@ TEST_F(CiTest, AHuntDoesNotPassAFileThatItCouldNotJudge) {
     write("a.textproto", R"(story: "x" duration: "1s" oracles: false)");
     write("b.textproto", R"(story: "x" duration: "1s")");
     EXPECT_EQ(real("hunt a.textproto b.textproto --duration 1s").code, 2);
+    EXPECT_EQ(real("hunt a.textproto b.textproto --out merged --merge hunt").code, 2);
 }
 
 // The programs that would install, download or compile only write down their calls.

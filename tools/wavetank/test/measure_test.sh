@@ -197,48 +197,42 @@ limits_of_files() {
     for limit in 'failover.median < 100ms' 'failover.max < 110ms'; do
         echo "$failover measure { seeds: 10 limit: '$limit' $variant }" >variants.textproto
         ends 0 measure variants.textproto
-        ends 0 run variants.textproto --seeds 1..10 --junit r.xml
-        says "^SKIPPED .*$limit is not checked: it is for the variants"
-        has r.xml '<skipped message="limit: failover'
+        ends 0 run variants.textproto --seeds 1..10
+        says "^PASSED .*variant=short.*$limit"
         ends 0 hunt variants.textproto --duration 100ms
-        says '^SKIPPED .*for the variants'
-        ends 2 run variants.textproto --seeds 1..10 --strict-skipped
         ends 1 run variants.textproto --seeds 1..10 --set measure.variant=
         ends 1 run variants.textproto --seeds 1..10 --set 'measure.variant[+]={ name: "as it is" }'
         ends 1 run variants.textproto --seeds 1..10 --set "measure.limit=$limit"
         ends 0 run variants.textproto --seeds 1..10 --set 'measure.limit[+]=failover.mean < 9s'
-        says "^SKIPPED .*$limit"
         says '^PASSED .*failover.mean'
-        ends 0 run variants.textproto --seeds 1..10 --quiet --known-failure "limit: $limit" --strict-known
-        says '^SKIPPED '
         echo "$failover servers: 3 measure { limit: '$limit' $variant variant { name: 'same' set: 'servers=3' } }" >same.textproto
         ends 1 run same.textproto --seeds 1..10
     done
-    # With --strict-skipped, the scenario itself can meet the limits of its variants.
+    # The variants are run for their limits.
     echo "$failover measure { limit: 'failover.max < 5s' limit: 'failover.mean < 5s' $variant }" >holds.textproto
-    local strict=(holds.textproto --seeds 1..4 --strict-skipped)
+    local strict=(holds.textproto --seeds 1..4)
     ends 0 run "${strict[@]}"
     says '^PASSED .*failover.max < 5s holds over 4 values'
     ends 0 run "${strict[@]}" --set 'measure.limit[+]=failover.mean < 9s'
-    says "^PASSED .*in the variant 'short'"
+    says "^PASSED .*variant=short"
     # But the variants must meet them, too, also if the scenario is one of them.
     local slow='variant { name: "slow" set: "options.election_timeout_min=1500ms" set: "options.election_timeout_max=2s" }'
     local other
     for other in "$variant" 'variant { name: "as it is" }'; do
         for limit in 'failover.max < 1s' 'failover.mean < 1s'; do
             echo "$failover measure { limit: '$limit' $other $slow }" >slow.textproto
-            ends 1 run slow.textproto --seeds 1..4 --strict-skipped
-            says "^FAILED .*in the variant 'slow'"
+            ends 1 run slow.textproto --seeds 1..4
+            says "^FAILED .*variant=slow"
         done
     done
-    ends 1 hunt slow.textproto --duration 100ms --strict-skipped --set measure.seeds=4
-    says "^FAILED .*in the variant 'slow'"
+    ends 1 hunt slow.textproto --duration 100ms --set measure.seeds=4
+    says "^FAILED .*variant=slow"
     limit='failover.max < 110ms'
-    ends 0 hunt holds.textproto --duration 100ms --strict-skipped
+    ends 0 hunt holds.textproto --duration 100ms
     mkdir halves
     for half in 1 2; do ends 0 run holds.textproto --seeds 1..4 --shard $half/2 --json halves/$half.json; done
     ends 0 run "${strict[@]}" --merge halves
-    ends 0 run variants.textproto --seeds 1..4 --strict-skipped --known-failure "limit: $limit" --strict-known
+    ends 0 run slow.textproto --seeds 1..4 --set measure.seeds=4 --known-failure 'limit: failover.mean' --strict-known
     sed -i 's/failover.max/outage.max/' holds.textproto # but it has no clients
     ends 2 run "${strict[@]}"
 
@@ -249,14 +243,11 @@ limits_of_files() {
 
     echo "$failover measure { seeds: 101 limit: 'failover.p99 < 2s' }" >seeds.textproto
     ends 0 run seeds.textproto --seeds 1..20
-    says '^SKIPPED .*it is for 101 seeds, and has 20 runs'
-    ends 2 run seeds.textproto --seeds 1..20 --strict-skipped
-    ends 2 run seeds.textproto --seeds 1..20 --set measure.seeds=
-    ends 2 run seeds.textproto --seeds 1..20 --set measure.seeds=100
-    ends 2 run seeds.textproto --seed 1 --set measure.seeds=
+    says '^PASSED .*holds over 101 values'
+    ends 0 run seeds.textproto --seed 1 --set measure.seeds=
+    ends 0 run seeds.textproto --seed 1 --set measure.seeds=100
+    ends 2 run seeds.textproto --seeds 1..20 --set measure.seeds=20
     says '^UNKNOWN .*it needs 100 values'
-    ends 2 run seeds.textproto --seeds 1..20 --set 'measure.limit=failover.p99 < 2s'
-    ends 0 run seeds.textproto --seeds 1..20 --set 'measure.limit[+]=failover.mean < 9s'
 
     # Two slow seeds break a limit that holds over the seeds of the file. Another limit does not hold there either.
     local median seeds seed
@@ -265,17 +256,17 @@ limits_of_files() {
     sed -i "s/p99 < 2s/median < ${median}ms/" seeds.textproto
     for seed in $(seq 100); do
         seeds=$seed..$((seed + 1))
-        "$program" run seeds.textproto --seeds "$seeds" --set measure.seeds= >out 2>err || break
+        "$program" run seeds.textproto --seeds "$seeds" --set measure.seeds=2 >out 2>err || break
     done
     says '^FAILED .*failover.median'
     ends 0 run seeds.textproto --seeds "$seeds"
-    says "^PASSED .*holds over 101 values .*seeds 1\.\.101"
+    says "^PASSED .*holds over 101 values"
     sed -i "s/median < ${median}ms/median < 50ms/" seeds.textproto
     ends 1 run seeds.textproto --seeds 1..5
-    says '^FAILED .*seeds 1\.\.101'
+    says '^FAILED .*failover.median'
     says 'how it came about'
-    ends 2 run seeds.textproto --seeds 1..2 --set 'step[4].within=250ms'
-    says '^UNKNOWN .*; seed [0-9]+ fails'
+    ends 1 run seeds.textproto --seeds 1..2 --set 'step[4].within=250ms'
+    says '^FAILED .*seed [0-9]+, which was run as a further one'
 }
 
 left_out() {

@@ -188,9 +188,6 @@ TEST_F(RunnerTest, APassSaysWhatAScenarioNeverTested) {
     const std::string seeds = "run short.textproto --seeds 1..20";
     EXPECT_THAT(real(seeds).out, HasSubstr("service to clients during the faults (in 1"));
     EXPECT_EQ(real(seeds + " --set duration=250ms").out.find("service to"), std::string::npos);
-    const std::string upgrade = " --system " WAVETANK_STUDENT " --upgrade " WAVETANK_STUDENT;
-    EXPECT_THAT(real("run some/all.textproto" + upgrade).out,
-                HasSubstr("did not check the library of --upgrade"));
 }
 
 TEST_F(RunnerTest, ShrinkKeepsTheExpectationAndTheStory) {

@@ -130,7 +130,6 @@ drawn_parts() {
     echo "$drawn $clock" >kept/a.textproto
     ends 0 "${run[@]}"
     says '2 runs'
-    says 'clock, clock_step'
     echo "story: 'Mine.' $clock" >kept/a.textproto
     ends 0 "${run[@]}"
     says '1 of 2 scenarios are left out'
@@ -152,7 +151,7 @@ drawn_parts() {
     echo "story: 'x' $origin duration: '600ms' hold_ups {}" >kept/a.textproto
     ends 2 "${run[@]}"
     says 'failed with hold_ups'
-    # Only faults that a person has asked for get a note.
+    # Only faults that a person has asked for are required.
     local idle='duration: "600ms" nemesis { crash: 1 interval { constant: "1h" } }'
     echo "story: 'x' $idle" >kept/a.textproto
     ends 2 "${run[@]}"

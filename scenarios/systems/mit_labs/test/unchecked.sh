@@ -63,7 +63,7 @@ gives() {
 }
 gives plain 0 && says 'did not check the votes for each leader.*, because no call named RequestVote'
 is_silent_on 'not check (saved logs|snapshots)|global'
-gives lab_3c 0 && says 'did not check snapshots, .*because no snapshot was saved' && is_silent_on 'ever saved'
+gives lab_3c 2 && says 'snapshot_entries: no snapshot was saved' && is_silent_on 'ever saved'
 gives lab_3b 0 before_3c && says 'did not check saved logs, because nothing was ever saved'
 gives lab_3b 1 && says 'nothing was ever saved .*before_3c.textproto'
 gives refuses 1 && is_silent_on global

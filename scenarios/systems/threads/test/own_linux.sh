@@ -55,6 +55,6 @@ says 'stops because of its disk'
 export DEED=real_file FILE=$work/real
 ends 0 run crash.textproto "${library[@]}" --seed 1
 [[ ! -e real ]] || fail "a write has reached the real machine"
-WITHOUT_SWITCH=1 ends 0 run crash.textproto "${library[@]}" --seed 1
+WITHOUT_SWITCH=1 ends 2 run crash.textproto "${library[@]}" --seed 1
 tr -s ' \n' ' ' <out >err
 says "writes the real file '$FILE'"

@@ -41,6 +41,13 @@ func Note(check Check) { addRemark(remark{check, C.WT_MAY_EXPLAIN_FAILURE}, "wav
 // this run becomes UNKNOWN.
 func Doubt(check Check) { addRemark(remark{check, C.WT_VOIDS_FAILURE}, "wavetank cannot judge this: ") }
 
+// Unmet says that the scenario asks for something that this run has not done. If all runs of a file say so, the
+// verdict is UNKNOWN.
+func Unmet(check Check) { remarks = append(remarks, remark{check, C.WT_UNMET}) }
+
+// With such a file, a crash tests nothing.
+func noteRealFile(check Check) { addRemark(remark{check, C.WT_VOIDS_CRASHES}, "wavetank notes: ") }
+
 func hasRemark(what string) bool {
 	for _, each := range remarks {
 		if each.What == what {

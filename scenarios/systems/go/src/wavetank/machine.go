@@ -244,10 +244,10 @@ func caller() string {
 
 // Without OwnSocketsAndFiles, such a call reaches the machine, and the result says so.
 func noteRealCall(c *systemCall) {
-	what, deed := "the library's own files", ""
+	note, what, deed := noteRealFile, "the library's own files", ""
 	switch c.number {
 	case syscall.SYS_SOCKET:
-		what, deed = "the library's own sockets", "opens a real socket, which the simulation does not serve"
+		note, what, deed = Note, "the library's own sockets", "opens a real socket, which the simulation does not serve"
 	case syscall.SYS_OPENAT:
 		if c.integer(2)&(syscall.O_ACCMODE|syscall.O_CREAT) != 0 && !strings.HasPrefix(c.text(1), "/dev/") {
 			deed = "writes a real file, which no crash can damage"
@@ -256,6 +256,6 @@ func noteRealCall(c *systemCall) {
 		deed = "changes a real folder or file, which no crash can damage"
 	}
 	if deed != "" && !hasRemark(what) {
-		Note(Check{what, caller() + " " + deed + "; set wavetank.OwnSocketsAndFiles (docs/go.md)"})
+		note(Check{what, caller() + " " + deed + "; set wavetank.OwnSocketsAndFiles (docs/go.md)"})
 	}
 }

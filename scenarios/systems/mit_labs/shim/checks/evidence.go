@@ -39,6 +39,9 @@ func list() []wavetank.Check {
 		}
 		return wavetank.Check{What: what}
 	}
+	if seen.askedForSnapshot && !seen.savedSnapshot {
+		wavetank.Unmet(wavetank.Check{What: "snapshot_entries", MissingBecause: "no snapshot was saved (lab 3D); until then, leave this file out"})
+	}
 	votes := need{seen.campaign, "no call named RequestVote has Term in its arguments and VoteGranted in its reply"}
 	saved := need{seen.saved, nothingSaved}
 	plain := need{all.plain, "no saved state holds the bytes of an applied command unchanged"}

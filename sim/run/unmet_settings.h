@@ -1,0 +1,28 @@
+// What a scenario asks for outside of its steps, and what a run has not done of that.
+#pragma once
+
+#include <vector>
+
+#include "sim/observe/findings.h"
+#include "sim/setup/setup.h"
+#include "sim/workload/outages.h"
+#include "sim/world/world.h"
+
+namespace wavetank {
+
+// The periods in which random faults were injected, and the longest outage of each.
+struct NemesisTime {
+    Duration all;
+    Duration without_service;
+    uint64_t elections_won = 0;  // until the end of the last one
+    void add_period(Instant from, Instant now, const Outages& outages);
+    // True if nearly all of that time was an outage, which elections cannot explain, and which the
+    // scenario does not allow.
+    bool has_served_nobody(const Setup& setup) const;
+};
+
+// To be called when the faults end, before the network is repaired. The fault of a single message
+// is for each run, so its absence is a doubt in `findings`.
+std::vector<Unmet> unmet_settings(const Setup& setup, const World& world, Findings& findings);
+
+}  // namespace wavetank
