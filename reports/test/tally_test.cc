@@ -21,7 +21,7 @@ RunRecord with_unmet(std::vector<Unmet> unmet, Verdict verdict = Verdict::Pass) 
 
 RunRecord with_throughput(uint64_t value) {
     RunRecord record;
-    record.figures["throughput"].add(value);
+    record.figures["throughput"].record(value);
     return record;
 }
 

@@ -207,8 +207,8 @@ ServiceJudge::Setup service_of(const Setup& setup) {
 // Real clients are never exactly in time, and stopped ones keep no session.
 ClientDuties::Setup client_duties_of(const Setup& setup) {
     const WorkloadSetup& workload = setup.workload;
-    const bool stops =
-        has_step<RunClients>(setup) || has_step<Recover>(setup) || has_step<RestoreBackup>(setup);
+    const bool stops = has_step<RunClients>(setup) || has_step<Recover>(setup) ||
+                       has_step<RestoreBackup>(setup) || !setup.system.upgrade.empty();
     return {.clients = setup.system.can().simulated ? workload.clients : 0,
             .lanes = workload.lanes,
             .request_timeout = workload.request_timeout,

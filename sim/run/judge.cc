@@ -334,7 +334,7 @@ void Judge::list_checks(Checks& checks) const {
     }
     if (workload.keep_alive != client_duties_of(setup_).keep_alive) {
         checks.skipped("that idle clients keep their sessions alive",
-                       "a step stops the clients, or begins a new cluster");
+                       "a step or an upgrade stops the clients");
     }
 }
 

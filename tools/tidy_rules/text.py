@@ -20,7 +20,8 @@ OWN_SYSTEM_CALLS = ("core/process/", "core/storage/sqlite/", "scenarios/systems/
 
 
 # A verdict that is not compared, and is no member's default other than PASS.
-MADE_VERDICT = re.compile(r"([=!]= |case |^ *Verdict \w+ = (?!Verdict::Pass))?Verdict::(Pass|Fail|Unknown)")
+MADE_VERDICT = re.compile(r"([=!]= |case |^ *Verdict \w+ = (?!Verdict::Pass))?"
+                          r"(?:wavetank::)?Verdict::(Pass|Fail|Unknown)")
 TALLY = ("reports/tally.cc", "sim/record/verdict.cc")
 # These judge no scenario: histories, benchmarks and torture, or they read another program's verdict.
 OTHER_JUDGES = ("reports/export/judged_histories.cc", "tools/real/torture/", "tools/wavetank/load/",

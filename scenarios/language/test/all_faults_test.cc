@@ -231,7 +231,11 @@ TEST(StepWarnings, NameStepsThatFailInEveryRun) {
         const auto setup =
             setup_of_text(from_shorthand(std::string("clients { count: 0 } |") + steps));
         EXPECT_EQ(step_warnings(setup).size(), 1U) << steps;
-        EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Fail) << steps;
+        // A cluster without clients is idle, not stuck.
+        const bool needs_clients = std::string_view(steps).starts_with("when { operations_ok");
+        EXPECT_EQ(run_simulation(setup, 1).verdict(),
+                  needs_clients ? Verdict::Unknown : Verdict::Fail)
+            << steps;
     }
 }
 

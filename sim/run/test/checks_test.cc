@@ -66,7 +66,7 @@ TEST(Checks, AWeakerCheckOfClientsSaysSo) {
     EXPECT_EQ(why_not(checks, "every single client"),
               "the servers' limits let clients displace each other");
     EXPECT_EQ(why_not(checks, "sessions alive"),
-              "a step stops the clients, or begins a new cluster");
+              "a step or an upgrade stops the clients");
 }
 
 TEST(Checks, ConformanceCanBeTurnedOff) {

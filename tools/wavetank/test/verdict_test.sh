@@ -40,7 +40,7 @@ upgrade() {
     student new
     student dead '' 'abort()'
     # These two understand only their own kind. A cluster of either works.
-    local mark='#define wt_send(h, to, data, size) do { char all[size + 1]; memcpy(all, data, size); all[size] = MARK; (wt_send)(h, to, all, size + 1); } while (0)'
+    local mark='#define wt_send(h, to, data, size) do { char out[size + 1]; memcpy(out, data, size); out[size] = MARK; (wt_send)(h, to, out, size + 1); } while (0)'
     local check='if (((const char*)bytes.data)[--bytes.size] != MARK) return'
     for kind in 1 2; do student "kind$kind" "#define MARK $kind"$'\n'"$mark" '' "$check"; done
     gives 0 old 'duration: "1s" liveness { leader_within: "1ms" }
@@ -94,7 +94,7 @@ END
 
 deadlines() {
     local calm='duration: "1s" clients { may_be_unanswered: true }'
-    student slow '#define wt_election_timeout(host) (7000000000 + (int64_t)(wt_random(host) % 6000000000u))'
+    student slow '#define wt_election_timeout(host) (20000000000 + (int64_t)(wt_random(host) % 6000000000u))'
     student never '#define wt_election_timeout(host) 7000000000000'
     gives 2 slow "$calm" && says 'no leader 5s after .*stuck_after'
     gives 0 slow "$calm liveness { stuck_after: '1m' }"
