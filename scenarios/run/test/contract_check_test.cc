@@ -41,7 +41,7 @@ std::string check() {
     const SimulationEngine engine(make_machine<T>);
     const auto broken = Runner(engine, {.machine = make_machine<T>}).check_application();
     if (!broken) return "";
-    EXPECT_EQ(broken->verdict, Verdict::Fail);
+    EXPECT_EQ(broken->verdict(), Verdict::Fail);
     return broken->message;
 }
 

@@ -160,7 +160,7 @@ limits() {
     ends 1 run worst/*
     for shard in 1 2; do ends 0 run "${bad[@]}" --seeds 1..10 --shard $shard/2 --json parts/$shard.json; done
     ends 1 run "${bad[@]}" --seeds 1..10 --merge parts
-    ends 1 hunt failover --set 'measure.limit=failover.mean < 100ms' --set seed=1 --duration 100ms "${reports[@]}" --json r.json
+    ends 1 hunt failover --set 'measure.limit=failover.mean < 100ms' --set seed=1 --set measure.seeds=1 --duration 100ms "${reports[@]}" --json r.json
     has r.json '"name": ".*failover.mean'
     has r.xml '<failure message="limit: failover.mean'
     says '^FAIL .*1 limit is broken'
