@@ -19,7 +19,7 @@
 #include "scenarios/hunt/variations.h"
 #include "scenarios/reduce/trials.h"
 #include "scenarios/run/runner.h"
-#include "scenarios/run/selection.h"
+#include "scenarios/run/wanted_runs.h"
 
 namespace wavetank {
 
@@ -29,6 +29,7 @@ struct HuntOptions {
     bool guided = false;  // requires the swarm
     TrialLimits shrinking = {};
     KnownFailures known = {};  // they are counted, but not stored
+    Tally::Options tally = {};
 };
 
 // What a hunt shows while it searches.
@@ -52,8 +53,8 @@ class Hunt {
     const std::set<std::string>& passing() const { return earlier_.passing; }
     const VerdictCounts& counts() const { return counts_; }
     const KnownFailures& known() const { return known_failures_; }
-    // The limits over all seeds of this search. To be called once, before known().
-    std::vector<FileResult> judge_limits();
+    // Of this search, after the further runs that they need. To be called once, before known().
+    Result<std::vector<Requirement>> requirements();
     // The counts of this search, for each scenario.
     const std::vector<Overview::ScenarioRow>& rows() const { return rows_; }
     const std::vector<Selected>& scenarios() const { return scenarios_; }
@@ -61,8 +62,6 @@ class Hunt {
     std::vector<FailedSeeds> failures();
     // Empty if the scenario has no file, or is not one of this hunt.
     std::string file_of(const std::string& scenario) const;
-    // The first run with the verdict Unknown.
-    const std::optional<RunRecord>& first_unknown() const { return first_unknown_; }
 
  private:
     using Clock = std::chrono::steady_clock;
@@ -78,7 +77,7 @@ class Hunt {
     HuntResults& results_;
     const std::vector<Selected> scenarios_;
     const HuntOptions options_;
-    std::vector<LimitTally> limits_ = limit_tallies(scenarios_);
+    Tally tally_ = tally_of(scenarios_, options_.tally, true);
     const uint64_t first_;  // other machines search elsewhere; guided: below kVariedSeeds
     EarlierCauses earlier_;
     const Clock::time_point started_ = Clock::now();
@@ -87,7 +86,7 @@ class Hunt {
     KnownFailures known_failures_ = options_.known;
     std::vector<Overview::ScenarioRow> rows_;
     std::map<std::string, bool> follows_known_;  // by cause: in all runs of this search
-    std::optional<RunRecord> first_unknown_;
+    std::map<uint32_t, Requirement> unjudged_;   // by scenario: its first such run
     std::set<std::string> causes_;
     std::size_t known_ = 0;  // causes of earlier hunts
     Novelty novelty_;

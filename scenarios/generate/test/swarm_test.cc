@@ -161,7 +161,7 @@ TEST(Swarm, WaitsForASnapshotFullOfRequestIds) {
     ASSERT_EQ(setup.options.snapshot_piece_bytes, 16U);
     EXPECT_FALSE(setup.liveness.caught_up_within);
     const RunRecord record = run_simulation(setup, 768'840'354);
-    EXPECT_EQ(record.verdict, Verdict::Pass);
+    EXPECT_EQ(record.verdict(), Verdict::Pass);
     EXPECT_GT(record.ended, Instant{} + setup.duration + recovery_limits(setup).caught_up_within);
 }
 
@@ -170,7 +170,7 @@ TEST(Swarm, AnOverloadWaitsForAPeriodOfService) {
     const wavetank::Setup setup = draw_swarm(656'365'382);
     ASSERT_TRUE(setup.liveness.throughput_period);
     ASSERT_GT(setup.options.lease_duration, Duration{});
-    EXPECT_EQ(run_simulation(setup, 656'365'382).verdict, Verdict::Pass);
+    EXPECT_EQ(run_simulation(setup, 656'365'382).verdict(), Verdict::Pass);
 }
 
 TEST(Swarm, OptionsAndMembersAreValid) {

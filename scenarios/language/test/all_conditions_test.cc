@@ -148,7 +148,7 @@ TEST(AllConditions, HoldAndFail) {
         const auto holds = setup_of_text(from_shorthand(each.holds_after + asking(each.condition)));
         EXPECT_EQ(outcome_of(run_simulation(holds, 1)), "pass");
         const RunRecord failed = run_shorthand(each.fails_after + asking(each.condition));
-        EXPECT_EQ(failed.verdict, Verdict::Fail);
+        EXPECT_EQ(failed.verdict(), Verdict::Fail);
         EXPECT_THAT(outcome_of(failed), testing::StartsWith("asked: expected"));
         const auto asked = [](const wavetank::Setup& setup) {
             return std::get<Expect>(setup.timeline.at(setup.timeline.size() - 3).action.value());
@@ -189,22 +189,22 @@ TEST(AllConditions, TheResultRemarksIfNobodyWasAsked) {
         {kThirdDown, "server { target { followers: true } is: UP }"}};
     for (const auto& [before, condition] : vacuous) {
         SCOPED_TRACE(condition);
-        EXPECT_THAT(run_shorthand(before + asking(condition)).remarks,
+        EXPECT_THAT(unmet_in(run_shorthand(before + asking(condition))),
                     ElementsAre(HasSubstr("(asked): ")));
         const std::string allowed = condition + " may_be_nobody: true";
-        EXPECT_THAT(run_shorthand(before + asking(allowed)).remarks, IsEmpty());
+        EXPECT_THAT(unmet_in(run_shorthand(before + asking(allowed))), IsEmpty());
     }
-    EXPECT_THAT(run_shorthand(kWritten + asking("caught_up: true")).remarks, IsEmpty());
-    EXPECT_THAT(run_shorthand(kThirdDown + "when { caught_up: true }").remarks,
+    EXPECT_THAT(unmet_in(run_shorthand(kWritten + asking("caught_up: true"))), IsEmpty());
+    EXPECT_THAT(unmet_in(run_shorthand(kThirdDown + "when { caught_up: true }")),
                 ElementsAre(HasSubstr("CAUGHT_UP")));
     const std::string never =
         kThirdDown + "always { holds { server { @3 is_not: LEADER } } }" + kSettle;
-    EXPECT_THAT(run_shorthand(never + "wait {}").remarks, ElementsAre(HasSubstr("were down")));
-    EXPECT_THAT(run_shorthand(never + "restart { @3 }").remarks, IsEmpty());
+    EXPECT_THAT(unmet_in(run_shorthand(never + "wait {}")), ElementsAre(HasSubstr("were down")));
+    EXPECT_THAT(unmet_in(run_shorthand(never + "restart { @3 }")), IsEmpty());
 }
 
 TEST(OutageBound, CoversItsWholeSpanAndNoMore) {
-    const auto verdict = [](const std::string& text) { return run_shorthand(text).verdict; };
+    const auto verdict = [](const std::string& text) { return run_shorthand(text).verdict(); };
     const std::string bound = "always { holds { outage_max: '100ms' } ";
     EXPECT_EQ(verdict("|" + bound + "}; at: '1s' wait {}"), Verdict::Pass) << "the first election";
     EXPECT_EQ(verdict(kDark + bound + "lasts: '1s' }"), Verdict::Pass) << "an earlier outage";

@@ -246,7 +246,7 @@ void try_lines_of_the_guide(uint64_t seeds) {
         ++tried;
         if (!words.starts_with('"')) continue;
         const auto untrue = recipe_in(kContexts.at(words).second, match[2].str());
-        EXPECT_EQ(run_simulation(untrue, 1).verdict, Verdict::Fail);
+        EXPECT_EQ(run_simulation(untrue, 1).verdict(), Verdict::Fail);
     }
     EXPECT_GE(tried, 15);
 }
@@ -300,7 +300,7 @@ TEST(ProtoExamples, EveryActionHasOneThatTakesEffect) {
         FigureValues figures;
         const RunRecord record =
             run_simulation(setup.value(), 1, {.trace = &with, .figures = &figures});
-        EXPECT_EQ(record.verdict, Verdict::Pass)
+        EXPECT_EQ(record.verdict(), Verdict::Pass)
             << (record.findings.empty() ? "" : record.findings[0].message);
 
         take_out(example.action, &setup.value());

@@ -130,14 +130,14 @@ TEST(ServerConditions, WhatCannotBeJudgedIsNoPass) {
         "clients { count: 0 }\n"
         R"(step { at: "1s" expect {
         key { name: "x" exists: false } } })");
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Pass);
     setup.system.library = "other.so";
     EXPECT_THAT(unmet_need(setup), HasSubstr("their keys (line 2)"));
     setup.system = {};
     setup.workload.commands = {"1 push {unique}"};
     setup.workload.for_key_value = false;
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Unknown);
+    EXPECT_EQ(record.verdict(), Verdict::Unknown);
     EXPECT_THAT(outcome_of(record), HasSubstr("the key-value store (line 2)"));
 }
 

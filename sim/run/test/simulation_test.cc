@@ -56,7 +56,7 @@ TEST(Simulation, AnAmbushMeetsStatesThatNoTimedFaultDoes) {
 
     setup.nemesis->ambush = Ratio::of(1, 1);
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
     EXPECT_NE(record.pairs.at("a server writes a vote") & restart, 0U);
     EXPECT_EQ(record.pairs.at("InstallSnapshot is on its way"), 0U);
     // A story repeats the run with a trace and without oracles, whose probes must not count.
@@ -70,7 +70,7 @@ TEST(Simulation, TheRecoveryWaitsForPatientClients) {
     setup.workload.request_timeout = setup.workload.operation_timeout = seconds(60);
     setup.workload.patient = false;  // otherwise it notices that its request is lost
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
     EXPECT_GT(record.ended, Instant() + seconds(60));
 }
 
@@ -99,7 +99,8 @@ TEST(Simulation, SameSetupAndSeedAreTheSameRun) {
                                                {.trace = nullptr, .event_digests = &first_digests});
         const RunRecord second = run_simulation(
             rough_setup(), seed, {.trace = nullptr, .event_digests = &second_digests});
-        EXPECT_EQ(first.verdict, Verdict::Pass) << "seed " << seed << ": " << what_was_found(first);
+        EXPECT_EQ(first.verdict(), Verdict::Pass)
+            << "seed " << seed << ": " << what_was_found(first);
         EXPECT_EQ(first.digest, second.digest) << "seed " << seed;
         EXPECT_EQ(first_digests, second_digests) << "seed " << seed;
         EXPECT_EQ(first_digests.size(), first.events);
@@ -129,7 +130,7 @@ TEST(Simulation, WatchingChangesNothing) {
     without_oracles.oracles = false;
     const RunRecord unjudged = run_simulation(without_oracles, 4);
     EXPECT_EQ(unjudged.digest, plain.digest);
-    EXPECT_EQ(unjudged.verdict, Verdict::Unknown);
+    EXPECT_EQ(unjudged.verdict(), Verdict::Unknown);
     EXPECT_TRUE(has_finding(unjudged, "judgement", "nothing was checked"));
 }
 
@@ -177,7 +178,7 @@ TEST(Simulation, RecordSaysWhatHappened) {
     const RunRecord record = run_simulation(setup, 7);
     EXPECT_EQ(record.scenario, "calm");
     EXPECT_EQ(record.seed, 7U);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
     EXPECT_TRUE(record.findings.empty());
     EXPECT_EQ(record.elections_won, 1U);
     EXPECT_EQ(record.highest_term, 1U);
@@ -230,7 +231,7 @@ TEST(Simulation, BeginsWithTheLogsOfTheSetup) {
         {ServerId(2), HardState{Term(7), ServerId()}, terms({1, 1, 1, 4, 4, 4, 4})},
         {ServerId(3), HardState{Term(7), ServerId()}, terms({1, 1, 1, 4})}};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
     EXPECT_GE(record.highest_term, 8U);
     EXPECT_GT(record.highest_commit, 10U);
 }
@@ -247,7 +248,7 @@ TEST(Simulation, BeginsWithAVoteOnEachDiskWithATerm) {
                          {ServerId(3), HardState{Term(1), ServerId()}, {}}};
         for (uint64_t seed = 1; seed <= 10; ++seed) {
             const RunRecord record = run_simulation(setup, seed);
-            EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+            EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
         }
     }
 }
@@ -264,7 +265,7 @@ TEST(Simulation, BeginsWithAPast) {
             setup.options.log_memory_entries = 5;
             setup.initial = {{ServerId(2), HardState{Term(2), ServerId()}, {Term(1), Term(2)}}};
             const RunRecord record = run_simulation(setup, entries);
-            EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+            EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
             EXPECT_GT(record.highest_commit, entries + 20);
         }
     }
@@ -283,7 +284,7 @@ TEST(Simulation, LinkDiskAndClockSetupsAreUsed) {
     fast_clock.clocks = {{ServerId(1), {.offset = {}, .drift_ppm = 1000}}};
     for (const wavetank::Setup& setup : {slow_link, slow_disk, fast_clock}) {
         const RunRecord record = run_simulation(setup, 1);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
         EXPECT_NE(record.digest, usual);
     }
 }
@@ -293,7 +294,7 @@ TEST(Simulation, ClustersOfEverySizePass) {
         wavetank::Setup setup = calm_setup();
         setup.servers = servers;
         const RunRecord record = run_simulation(setup, servers);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << servers << ": " << what_was_found(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << servers << ": " << what_was_found(record);
     }
 }
 
@@ -305,7 +306,7 @@ TEST(Liveness, NoLeaderIsReported) {
     wavetank::Setup setup = calm_setup();
     setup.network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(400)};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(has_finding(record, "liveness", "no leader 5s after the faults stopped"))
         << what_was_found(record);
     EXPECT_EQ(record.elections_won, 0U);
@@ -325,7 +326,7 @@ TEST(Liveness, FastLinksLetTheClusterRecover) {
     setup.disk.write = setup.network.latency;
     setup.workload.may_be_unanswered = setup.liveness.fast_links_and_disks = true;
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
 }
 
 TEST(Liveness, ABareMajorityServesFirst) {
@@ -334,7 +335,7 @@ TEST(Liveness, ABareMajorityServesFirst) {
         setup.servers = servers;
         setup.liveness.bare_majority_first = true;
         const RunRecord record = run_simulation(setup, seed);
-        EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+        EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
         const auto check =
             std::ranges::find(record.checks, "the service of a bare majority", &Check::what);
         return check == record.checks.end() ? "no such check" : check->missing_because;
@@ -350,7 +351,7 @@ TEST(Liveness, AFileDoesNotPassWithoutTheBareMajorityThatItAsksFor) {
         setup.servers = servers;
         setup.liveness.owed = owed;
         setup.liveness.bare_majority_first = true;
-        return run_simulation(setup, 1).verdict;
+        return run_simulation(setup, 1).verdict();
     };
     EXPECT_EQ(verdict(3, true), Verdict::Pass);
     EXPECT_EQ(verdict(2, true), Verdict::Unknown) << "no voter can be spared";
@@ -362,7 +363,7 @@ TEST(Liveness, TheProbeHasItsOwnPatience) {
     setup.client_network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(10)};
     setup.workload.operation_timeout = milliseconds(40);
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
 }
 
 TEST(Liveness, AnUnansweredOperationIsReported) {
@@ -370,7 +371,7 @@ TEST(Liveness, AnUnansweredOperationIsReported) {
     setup.workload.clients = 0;
     setup.client_network.latency = {.kind = LatencyKind::Constant, .base = seconds(30)};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(
         has_finding(record, "liveness", "the leader answered no client operation within 10s"))
         << what_was_found(record);
@@ -384,7 +385,7 @@ TEST(Liveness, ServersThatStayBehindAreReported) {
     slow.latency = {.kind = LatencyKind::Constant, .base = seconds(60)};
     setup.links = {{ServerId(), ServerId(3), slow}};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(has_finding(record, "liveness", "did not become equal within 20s: 1 behind"))
         << what_was_found(record);
 }
@@ -394,11 +395,11 @@ TEST(Liveness, IsNotJudgedWhenNotOwed) {
     setup.network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(400)};
     setup.liveness.owed = false;
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Unknown) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Unknown) << what_was_found(record);
     EXPECT_TRUE(has_finding(record, "judgement", "no client operation was answered"));
     EXPECT_EQ(record.ended, Instant{} + seconds(1));
     setup.workload.clients = 0;
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass) << "it has no clients on purpose";
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Pass) << "it has no clients on purpose";
 }
 
 // The recovery also repairs the network of the clients.
@@ -407,10 +408,10 @@ TEST(Liveness, AnswersAfterTheRecoveryAreNotEnough) {
     setup.client_network.loss = Ratio::always();
     const RunRecord record = run_simulation(setup, 1);
     EXPECT_GT(record.operations_ok, 0U);
-    EXPECT_EQ(record.verdict, Verdict::Unknown) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Unknown) << what_was_found(record);
     EXPECT_TRUE(has_finding(record, "judgement", "answered before the recovery"));
     setup.workload.may_be_unanswered = true;
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Pass);
 }
 
 TEST(Liveness, CrashedAndCutOffServersComeBack) {
@@ -420,7 +421,7 @@ TEST(Liveness, CrashedAndCutOffServersComeBack) {
         {.at = milliseconds(600), .action = Partition{PartitionShape::Isolate, all, true}},
         {.action = Crash{all, CrashMoment::Now, std::nullopt}}};
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Pass) << what_was_found(record);
+    EXPECT_EQ(record.verdict(), Verdict::Pass) << what_was_found(record);
     EXPECT_EQ(record.crashes, 3U);
 }
 
@@ -428,7 +429,7 @@ TEST(Simulation, TooManyEventsAreAFailure) {
     wavetank::Setup setup = calm_setup();
     setup.events_max = 500;
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(has_finding(record, "progress", "more than 500 events")) << what_was_found(record);
     EXPECT_EQ(record.events, 500U);
 }
@@ -471,11 +472,11 @@ TEST(Simulation, AFailureOfLivenessDoesNotHideOneOfSafety) {
 TEST(Simulation, TheLogDecidesIfACheckDoesNotFitItsBudget) {
     wavetank::Setup setup = calm_setup();
     setup.linearizability.expansions_max = 0;
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Pass);
 
     setup.machine = make_machine<WrongReads>;
     const RunRecord record = run_simulation(setup, 1);
-    EXPECT_EQ(record.verdict, Verdict::Fail);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(has_finding(record, "linearizable replies", "was not true at any time"))
         << what_was_found(record);
 }
@@ -483,10 +484,10 @@ TEST(Simulation, TheLogDecidesIfACheckDoesNotFitItsBudget) {
 TEST(Simulation, APartOfARunIsNotJudgedForWhatIsOwedAtTheEnd) {
     wavetank::Setup setup = calm_setup();
     setup.oracles = false;
-    ASSERT_EQ(run_simulation(setup, 1).verdict, Verdict::Unknown);
+    ASSERT_EQ(run_simulation(setup, 1).verdict(), Verdict::Unknown);
     Simulation simulation(setup, 1);
     simulation.run_until(300);
-    EXPECT_EQ(simulation.finish().verdict, Verdict::Pass);
+    EXPECT_EQ(simulation.finish().verdict(), Verdict::Pass);
 }
 
 struct NeverLoads final : WrongReads {
@@ -510,9 +511,9 @@ TEST(Simulation, AWrongRecoveryViolatesSafety) {
     setup.timeline = {{.at = milliseconds(600), .action = Recover{.target = {TargetKind::Leader}}}};
     EXPECT_EQ(run_simulation(setup, 1).findings.at(0).oracle, kBackupTruth);
     setup.known_failures = {{.rule = "timeline", .message = "cannot be loaded", .ends_run = true}};
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Fail);
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Fail);
     setup.known_failures[0].rule = kBackupTruth;
-    EXPECT_EQ(run_simulation(setup, 1).verdict, Verdict::Pass);
+    EXPECT_EQ(run_simulation(setup, 1).verdict(), Verdict::Pass);
 }
 
 }  // namespace
