@@ -157,8 +157,11 @@ void add_requirement(pugi::xml_node root, const Session& session, const Requirem
     if (row.state == Requirement::State::Met) return;
     pugi::xml_node problem = testcase.append_child(is_broken ? "failure" : "error");
     set(problem, "message", row.message);
-    set(problem, "type",
-        is_broken && row.kind == RequirementKind::OfLimit ? "limit" : outcome_of(row));
+    // The only broken row of no file says that a known failure is gone.
+    const char* broken = row.kind == RequirementKind::OfLimit                      ? "limit"
+                         : row.kind == RequirementKind::OfRuns && row.file.empty() ? "gone"
+                                                                                   : "fail";
+    set(problem, "type", is_broken ? broken : "unknown");
     if (!row.command.empty())
         problem.text().set(printable(row.explanation + "reproduce: " + row.command + "\n").c_str());
 }

@@ -87,7 +87,7 @@ student_shows(place_of_crash that_crashes random_transfers "Aborted. in wavetank
 student_shows(loss_before_a_start that_misses_a_file restart_at_once "its crash loses[^\n]*'note'.*starts from its disk")
 student_shows(standstill that_spins second_leads "the time stands still.*verdict fail")
 student_shows(feigned_transfer that_feigns_transfers transfer_is_done "transfer.*verdict fail")
-student_shows(gets_no_random_transfer without_transfers random_transfers "the random faults transfer.*verdict pass")
+student_shows(gets_no_random_transfer without_transfers random_transfers "does not support transfer.*1 passed.*verdict unknown")
 student_shows(gets_no_transfer without_transfers transfer "line 2: the system does not support.*verdict unknown")
 student_shows(no_promise that_goes_on second_leads "declare[ \n]+WT_REPLACES_USELESS_LEADERS")
 student_shows(slow_transfer that_transfers_by_chance second_leads "not[ \n]+transferred.*verdict fail")
