@@ -65,8 +65,7 @@ TEST(Checks, AWeakerCheckOfClientsSaysSo) {
     const std::vector<Check> checks = run_simulation(setup, 1).checks;
     EXPECT_EQ(why_not(checks, "every single client"),
               "the servers' limits let clients displace each other");
-    EXPECT_EQ(why_not(checks, "sessions alive"),
-              "a step or an upgrade stops the clients");
+    EXPECT_EQ(why_not(checks, "sessions alive"), "a step or an upgrade stops the clients");
 }
 
 TEST(Checks, ConformanceCanBeTurnedOff) {
