@@ -58,14 +58,14 @@ void Tally::add(uint32_t scenario, const RunRecord& record) {
     if (record.seed <= std::max(kRunsForAnEffect, each.scenario.seeds_of_limits))
         each.low_seeds.insert(record.seed);
     each.limits.add(record);
-    if (!each.scenario.variant_of) each.unmet.add(record);
+    each.unmet.add(record);
     has_failed_ |= record.verdict() == Verdict::Fail;
 }
 
 void Tally::add_wanted(uint32_t scenario, const RunRecord& record, const std::string& command) {
     Followed& each = all_[scenario];
-    const bool is_asked_for =
-        each.runs == 0 || each.scenario.variant_of || each.scenario.seeds.contains(record.seed);
+    const bool is_asked_for = each.runs == 0 || each.scenario.variant_of ||
+                              (each.scenario.seeds.contains(record.seed) && !options_.is_one_seed);
     add(scenario, record);
     const bool fails = record.verdict() == Verdict::Fail;
     if (!fails && (record.verdict() == Verdict::Pass || !is_asked_for)) return;
@@ -105,8 +105,11 @@ std::vector<Tally::Run> Tally::wanted() const {
     std::vector<Run> runs;
     for (uint32_t i = 0; i < all_.size() && !has_failed_; ++i) {
         const Followed& each = all_[i];
-        for (const uint64_t seed : each.scenario.seeds) runs.push_back({i, seed});
-        if (!each.scenario.seeds.empty()) continue;
+        const bool needs_own = !options_.is_one_seed || each.unmet.may_be_chance();
+        if (needs_own && !each.scenario.seeds.empty()) {
+            for (const uint64_t seed : each.scenario.seeds) runs.push_back({i, seed});
+            continue;
+        }
         for (uint64_t seed = 1, left = runs_wanted(each) - each.runs; left > 0; ++seed) {
             if (each.low_seeds.contains(seed)) continue;
             runs.push_back({i, seed});
@@ -140,7 +143,8 @@ std::vector<Requirement> Tally::requirements(bool is_whole, KnownFailures* known
         const Followed& each = all_[i];
         const Scenario& scenario = each.scenario;
         if (each.problem) rows.push_back(*each.problem);
-        const bool lacks_runs = !scenario.seeds.empty() || (each.runs == 0 && !options_.is_shard);
+        const bool lacks_runs = (!scenario.seeds.empty() && !options_.is_one_seed) ||
+                                (each.runs == 0 && !options_.is_shard);
         if (lacks_runs && is_whole && !has_failed_) {
             rows.push_back({RequirementKind::OfSeed, scenario.name, scenario.file, "seeds",
                             RowState::Open, "a seed of this scenario was not run"});

@@ -39,6 +39,7 @@ class Tally {
         bool is_shard = false;          // --merge judges its limits
         bool is_one_run = false;        // what other seeds could show is only listed
         bool has_time_limit = false;    // so a limit gets no further seeds
+        bool is_one_seed = false;       // the seeds that files name are only tried as further ones
         bool is_real = false;           // its times depend on the machine
     };
     struct Scenario {

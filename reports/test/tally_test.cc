@@ -89,6 +89,11 @@ TEST(Tally, ASeedThatAFileNamesIsRun) {
     };
     EXPECT_EQ(tallied(report, {.seeds = {76}}).verdict, Verdict::Pass);
     EXPECT_EQ(tallied(report, {.seeds = {77}}).verdict, Verdict::Fail);
+    EXPECT_EQ(tallied(report, {.seeds = {77}}, {.is_one_seed = true}).verdict, Verdict::Pass);
+    const auto rare = [](uint64_t seed) {
+        return seed == 77 ? with_unmet({}) : with_unmet({kIdleStep});
+    };
+    EXPECT_EQ(tallied(rare, {.seeds = {77}}, {.is_one_seed = true}).verdict, Verdict::Pass);
 }
 
 TEST(Tally, OnlyAllSeedsOfALimitCanBreakIt) {
@@ -102,6 +107,14 @@ TEST(Tally, OnlyAllSeedsOfALimitCanBreakIt) {
     EXPECT_EQ(tallied(all_are_low, limited).verdict, Verdict::Fail);
     EXPECT_EQ(tallied(all_are_low, limited).further_runs, 49U);
     EXPECT_EQ(tallied(all_are_low, limited, {.has_time_limit = true}).verdict, Verdict::Unknown);
+}
+
+TEST(Tally, AVariantMustDoWhatItAsksFor) {
+    Tally tally({}, {{}, {.variant_of = 0}});
+    tally.add(0, with_unmet({}));
+    tally.add_wanted(1, with_unmet({kIdleStep}), "again");
+    KnownFailures known;
+    EXPECT_EQ(judge({}, tally.requirements(true, &known), "", known).verdict, Verdict::Unknown);
 }
 
 TEST(Tally, MissingRunsNeverPass) {

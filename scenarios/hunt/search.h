@@ -77,7 +77,7 @@ class Hunt {
     HuntResults& results_;
     const std::vector<Selected> scenarios_;
     const HuntOptions options_;
-    Tally tally_ = tally_of(scenarios_, options_.tally, true);
+    Tally tally_ = tally_of(scenarios_, options_.tally);
     const uint64_t first_;  // other machines search elsewhere; guided: below kVariedSeeds
     EarlierCauses earlier_;
     const Clock::time_point started_ = Clock::now();

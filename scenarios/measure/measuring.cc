@@ -150,7 +150,7 @@ std::optional<Error> Measuring::add_cells(const MeasureRequest& request, LoadedS
                                            .setup = std::move(setup.value()),
                                            .seeds = scenario.seeds,
                                            .recorded_seed = scenario.recorded_seed}};
-        Tally tally = tally_of(selected, {.requires_advice = request.strict_notes}, true);
+        Tally tally = tally_of(selected, {.requires_advice = request.strict_notes});
         jobs_.push_back({system.runner, std::move(selected), std::move(tally)});
     }
     return std::nullopt;

@@ -31,13 +31,12 @@ std::vector<const Selected*> with_variants(const std::vector<Selected>& scenario
     return all;
 }
 
-Tally tally_of(const std::vector<Selected>& scenarios, const Tally::Options& options,
-               bool requires_own_seeds) {
+Tally tally_of(const std::vector<Selected>& scenarios, const Tally::Options& options) {
     std::vector<Tally::Scenario> all;
     for (const Selected& each : scenarios) {
         all.push_back(tallied(each));
         const std::vector<uint64_t> seeds = default_seeds(each);
-        if (requires_own_seeds) all.back().seeds = {seeds.begin(), seeds.end()};
+        all.back().seeds = {seeds.begin(), seeds.end()};
     }
     for (uint32_t i = 0; i < scenarios.size(); ++i) {
         for (const Selected& variant : scenarios[i].variants)

@@ -13,9 +13,7 @@ namespace wavetank {
 // As the tally numbers them: the scenarios, and then the variants that their limits are for.
 std::vector<const Selected*> with_variants(const std::vector<Selected>& scenarios);
 
-// `requires_own_seeds`: the seeds that the files name must be run.
-Tally tally_of(const std::vector<Selected>& scenarios, const Tally::Options& options,
-               bool requires_own_seeds);
+Tally tally_of(const std::vector<Selected>& scenarios, const Tally::Options& options);
 
 // Ends early after a signal.
 std::optional<Error> make_wanted_runs(Runner& runner, const std::vector<Selected>& scenarios,

@@ -111,9 +111,11 @@ std::vector<Unmet> unmet_settings(const Setup& setup, const World& world, Findin
     const LivenessSetup& liveness = setup.liveness;
     add_if(liveness.leader_within && !can.shows_state, place_of(setup, "liveness"),
            "a whole store does not show its leader; remove leader_within", true);
-    add_if((liveness.leader_within || liveness.commit_within || liveness.caught_up_within) &&
-               !liveness.owed && !setup.beyond_limit,
+    const bool bounds_service = liveness.commit_within || liveness.caught_up_within;
+    add_if((liveness.leader_within || bounds_service) && !liveness.owed && !setup.beyond_limit,
            place_of(setup, "liveness"), "there is no recovery for its limits; remove owed: false");
+    add_if(bounds_service && setup.beyond_limit, place_of(setup, "liveness"),
+           "beyond_limit checks no recovery; remove commit_within and caught_up_within");
     if (!can.simulated) return unmet;  // real messages do not pass this network
     const std::vector<bool> in_use = links_in_use(setup, world.network());
     for (std::size_t i = 0; i < in_use.size(); ++i)

@@ -291,7 +291,9 @@ void Simulation::Impl::record_unmet(RunRecord* record) {
                                  "nemesis: no client was served for over 90 % of its time"});
     }
     for (const auto& [key, entry] : world_.requirements().entries()) {
-        if (entry.times_met > 0) continue;
+        const bool is_refused = key.first == RequirementKind::OfOperation &&
+                                setup_.workload.size_may_be_refused && recovery_.is_size_refused();
+        if (entry.times_met > 0 || is_refused) continue;
         record->unmet.push_back(
             {key.first, fmt::format("{} {}", name_of(key.first), key.second),
              (entry.block == nullptr ? "" : place_of(setup_, entry.block) + ": ") + entry.why});

@@ -71,7 +71,7 @@ refusals() {
     says 'nothing can run here'
     ends 64 --swarm
     scenario some/calm 'servers: 1' 'step { when { operations_ok: 5 } }'
-    ends 64 some/calm.textproto some/clock.textproto
+    ends 2 some/calm.textproto some/clock.textproto
     if judged 0 some; then says '5 of 6 scenarios are left out'; fi
     [[ -z $(ls work) ]] || fail "files are left: $(ls work)"
 }

@@ -61,8 +61,8 @@ RunSession::RunSession(const Program& program, Runner& runner, RunRequest reques
                        .requires_skipped = request_.selection.strict_skipped,
                        .is_shard = request_.is_shard,
                        .has_time_limit = request_.budget.has_value(),
-                       .is_real = runner.engine().system().real},
-                      false)),
+                       .is_one_seed = chosen_seeds(request_).kind == ChosenSeeds::Kind::Only,
+                       .is_real = runner.engine().system().real})),
       session_(session_from_now(runner)),
       progress_(program.err, program.err_is_terminal, plan_.size(), request_.budget) {
     for (uint32_t i = 0; i < scenarios_.size(); ++i) numbers_[printable(scenarios_[i].name)] = i;

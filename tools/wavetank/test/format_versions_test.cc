@@ -80,13 +80,13 @@ TEST_F(FormatVersionsTest, ANewerHuntIsRefusedAndNotChanged) {
     {
         auto database =
             SqliteDatabase::open({folder_ + "/hunt/hunt.db", ""}, SQLITE_OPEN_READWRITE);
-        EXPECT_EQ(database.value().integer("PRAGMA user_version").value(), 1);
-        ASSERT_FALSE(database.value().execute("PRAGMA user_version=2"));
+        EXPECT_EQ(database.value().integer("PRAGMA user_version").value(), 2);
+        ASSERT_FALSE(database.value().execute("PRAGMA user_version=3"));
     }
     const std::string before = read("hunt/hunt.db");
     const Ended ended = simulate(hunt);
     EXPECT_GT(ended.code, 2);
-    EXPECT_THAT(ended.err, HasSubstr("hunt.db has version 2"));
+    EXPECT_THAT(ended.err, HasSubstr("hunt.db has version 3"));
     EXPECT_EQ(read("hunt/hunt.db"), before);
 }
 

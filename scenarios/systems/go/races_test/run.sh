@@ -55,7 +55,7 @@ ends 1 replay recovery.textproto --system "$library" --seed 1 --narrate 2.001s..
 is_silent_on 'is held up'
 
 sed 's/100%/0%/' held.textproto >none.textproto
-ends 0 run none.textproto --system "$library" --seed 1 && says 'no goroutine was held up'
+ends 2 run none.textproto --system "$library" --seed 1 && says 'no goroutine was held up'
 TYPO=e ends 0 run held.textproto --system "$library" --seed 1 && says 'did not check races'
 HABIT=cache ends 2 run held.textproto --system "$library" --seed 1 --check-determinism && says 'first run of this seed'
 HABIT=wrong_entry ends 2 run calm.textproto --system "$library" --seed 1 && says 'method Entry of the server'

@@ -268,7 +268,8 @@ scenario() {
         'options { election_timeout_min: "1500ms" election_timeout_max: "2s" }' \
         'step { when { operations_ok: 5 } partition { shape: ISOLATE target { leader: true name: "old" } } }' \
         'step { when { server { target { leader: true except: "old" } is: LEADER } } heal_network {} }' \
-        'step { crash { target { named: "old" } restart_after: "10ms" } }' >cut.textproto
+        'step { crash { target { named: "old" } restart_after: "10ms" } }' \
+        'step { after: "100ms" wait {} }' >cut.textproto
     "$program" run cut.textproto --real --hosts a,b,c --dir work >out 2>err || code=$?
     if ((code == 2)); then says 'too slow|too busy'; else says '^PASS .* on real servers'; fi
     nothing_left
