@@ -88,7 +88,7 @@ faults() {
         'step { when { operations_ok: 5 since_mark: true } change_members { add { servers: 4 } } }' \
         'step { when { changes_done: 1 } transfer { to { servers: 4 } } }' \
         'step { when { leader_is: 4 } crash { target { servers: 1 } restart_after: "10ms" } }' \
-        'step { when { transfers_done: 1 } expect { voters: 4 } }'
+        'step { when { transfers_done: 1 } expect { voters: 4 } may_be_idle: true }' 'step { after: "20ms" wait {} }'
     if judged 0 faults.textproto --junit junit.xml --json result.json --details; then
         says 'checked.*elections, logs and commits'
         grep -q -- '--real' result.json || fail "the result does not say that the servers were real"
@@ -119,7 +119,8 @@ verdicts() {
     judged 0 hidden.textproto || true
     # No server starts within these timeouts. The summary says that once for all runs.
     scenario hasty 'servers: 1' 'step { when { operations_ok: 1 } within: "10s" }' \
-        'step { after: "100ms" crash { target { servers: 1 } restart_after: "1ms" } }'
+        'step { after: "100ms" crash { target { servers: 1 } restart_after: "1ms" } }' \
+        'step { after: "2ms" wait {} }'
     sed -i 's/"1500ms"/"3ms"/; s/"2s"/"6ms"/; s/"50ms"/"1ms"/' hasty.textproto
     judged 0 hasty.textproto --seeds 1..2 --details || true
     says 'the exact times of the steps, because starting or stopping servers took too long'

@@ -49,7 +49,8 @@ upgrade() {
     gives 1 old 'duration: "1s"' --upgrade ./dead.so
     gives 0 kind2 'duration: "1s"'
     gives 1 kind1 'duration: "1s"' --upgrade ./kind2.so && says liveness
-    gives 2 old 'duration: "1s" beyond_limit: true liveness { commit_within: "1ns" }' && says 'checks no recovery'
+    echo 'story: "x" duration: "1s" beyond_limit: true liveness { commit_within: "1ns" }' >a.textproto
+    ends 2 run a.textproto && says 'checks no recovery'
     gives 2 old 'duration: "1s" liveness { owed: false }' --upgrade ./dead.so && says 'no server has started the library of --upgrade'
 }
 

@@ -347,7 +347,7 @@ struct Events {
 #define WT_EXPORT_SERVER(Class)                                                            \
     void* wavetank_create(wt_host* host) {                                                 \
         wt_require_version(host);                                                          \
-        wt::Server* server = new Class(host);                                              \
+        wt::Server* server = new Class(host); /* NOLINT(bugprone-macro-parentheses) */     \
         wt::Events::end(*server);                                                          \
         return server;                                                                     \
     }                                                                                      \
