@@ -190,6 +190,8 @@ void fill(format::RunRecord& out, const RunRecord& record) {
         added.set_why(printable(unmet.why));
         added.set_unsupported(unmet.is_unsupported);
         out.add_remarks(added.why());
+        out.add_remark_keys(added.key());
+        if (unmet.kind == RequirementKind::OfFault) out.add_idle_random_faults(added.why());
     }
     out.set_has_account(record.has_account);
     if (record.evidence) {

@@ -261,11 +261,25 @@ void Simulation::Impl::give_up(const std::string& why) {
     phase_ = Phase::Over;
 }
 
+// The fault of a disk acts only on later calls, so as the last step it may have had no time.
+static bool awaits_last_disk_fault(const Setup& setup, World& world) {
+    if (!setup.is_from_file || setup.timeline.empty()) return false;
+    const Step& last = setup.timeline.back();
+    const auto is_unmet = [](const auto& each) {
+        return each.first.first == RequirementKind::OfStep && each.second.times_met == 0;
+    };
+    return last.action && std::holds_alternative<ChangeDisk>(*last.action) &&
+           std::ranges::any_of(world.requirements().entries(), is_unmet);
+}
+
 // The faults last for `duration`, and at least until the timeline is finished.
 void Simulation::Impl::end_of_duration() {
     // Nothing else continues the timeline after a backup or a restore that has failed.
     if (findings_.has_known(kTimelineRule)) timeline_.advance();
-    if (timeline_.finished()) {
+    if (timeline_.finished()) effects_.look();
+    if (timeline_.finished() && awaits_last_disk_fault(setup_, world_)) {
+        agenda_.at(world_.now() + setup_.options.election_timeout_max, [this] { heal(); });
+    } else if (timeline_.finished()) {
         heal();
     } else {
         agenda_.at(world_.now() + RecoveryCheck::kPoll, [this] { end_of_duration(); });

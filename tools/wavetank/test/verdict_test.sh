@@ -51,6 +51,8 @@ upgrade() {
     gives 1 kind1 'duration: "1s"' --upgrade ./kind2.so && says liveness
     echo 'story: "x" duration: "1s" beyond_limit: true liveness { commit_within: "1ns" }' >a.textproto
     ends 2 run a.textproto && says 'checks no recovery'
+    echo 'story: "x" duration: "0s" step { at: "1s" fail_disk { target { servers: 1 } write: true only_call: 2 } }' >a.textproto
+    ends 0 run a.textproto
     gives 2 old 'duration: "1s" liveness { owed: false }' --upgrade ./dead.so && says 'no server has started the library of --upgrade'
 }
 
