@@ -202,7 +202,7 @@ void fill(format::RunRecord& out, const RunRecord& record) {
         figure.set_name(name);
         for (const uint64_t word : values.words()) figure.add_words(word);
     }
-    if (!record.figures_gap.empty()) out.set_figures_gap(printable(record.figures_gap));
+    out.set_figures_gap(printable(record.figures_gap));
     for (const std::string& mark : record.sometimes_reached)
         out.add_sometimes_reached(printable(mark));
 }
