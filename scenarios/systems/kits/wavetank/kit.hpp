@@ -344,10 +344,11 @@ struct Events {
 }  // namespace wt
 
 // Exports the functions of system.h for a class whose constructor takes the wt_host*.
+// NOLINTBEGIN(bugprone-macro-parentheses): it defines functions.
 #define WT_EXPORT_SERVER(Class)                                                            \
     void* wavetank_create(wt_host* host) {                                                 \
         wt_require_version(host);                                                          \
-        wt::Server* server = new Class(host); /* NOLINT(bugprone-macro-parentheses) */     \
+        wt::Server* server = new Class(host);                                              \
         wt::Events::end(*server);                                                          \
         return server;                                                                     \
     }                                                                                      \
@@ -376,6 +377,7 @@ struct Events {
     int wavetank_disk_faults() {                                                           \
         return Class::kDiskFaults;                                                         \
     }
+// NOLINTEND(bugprone-macro-parentheses)
 
 // Also wavetank_entry, for the method `wt_entry entry(uint64_t index)`.
 #define WT_EXPORT_ENTRY(Class)                                       \
