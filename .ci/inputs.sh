@@ -11,7 +11,7 @@ declare -A groups=(
     [build]=".ci tools/lib.sh *packages* tools/dependencies tools/cmake *CMake* *.cmake !.ci/test $no_prose"
     [program]="core sim reports scenarios tools/wavetank tools/cluster tools/real tools/relay tools/throughput
         !scenarios/bugs !scenarios/systems !reports/page/web $no_prose $no_tests"
-    [kits]="scenarios/systems/kits scenarios/systems/template $no_prose $no_tests" # the program embeds them
+    [kits]="scenarios/systems/kits scenarios/systems/template scenarios/systems/executables $no_prose $no_tests" # the program embeds them
     [systems]="scenarios/systems tools/wavetank/test/expect.sh $no_prose"
     [parsers]="core reports/stored scenarios/language scenarios/systems/kits sim/histories tools/applications
         tools/cluster tools/relay tools/throughput */fuzz/* !core/raft !core/fiber !*_test.* !tools/*/test
@@ -38,6 +38,7 @@ declare -A inputs=(
     [rolling-upgrade]="$program tools/releases"
     [go]="$program tools/toolchain systems"
     [habits]="$program scenarios/systems/habits"
+    [executables]="$program scenarios/systems/executables tools/wavetank/test/expect.sh"
     [upstream]="$program bench/upstream systems"
     [fuzz]="$program tools/fuzz parsers"
     [determinism]="$program tools/determinism"

@@ -16,7 +16,7 @@ first_seed=${WAVETANK_CI_SEED:-$((SRANDOM % 2000000000 + 2000000))}
 each_change=(packages lint-patch release long-tests budget readme)
 # shellcheck disable=SC2034
 before_a_release=(lint workflows page mutants-quick sanitizers tsan slow real torture rolling-upgrade go mutants
-    habits upstream fuzz determinism package hunt)
+    habits executables upstream fuzz determinism package hunt)
 # shellcheck disable=SC2034
 between_releases=(headers real-bugs clang asan-ubsan newest compile-all)
 
@@ -174,6 +174,14 @@ step_habits() {
         "${run[@]}" --swarm --seeds "$first_seed..$((first_seed + seeds - 1))"
         "${run[@]}" any_raft --seeds "$first_seed..$((first_seed + seeds / 25 - 1))"
     done
+}
+step_executables() {
+    local seeds=20
+    ! is_long || seeds=300
+    tell_seed executables
+    install_packages_of tools/packages scenarios/systems/packages
+    build release wavetank
+    scenarios/systems/executables/gate "$first_seed" "$seeds"
 }
 # Each bug is caught at a fixed seed. The time only ends the search, so a slow machine gets more of it.
 step_upstream() {

@@ -15,6 +15,8 @@ namespace {
 // As the records of all releases have them.
 constexpr const char* kNotShown = "the library has not shown them";
 constexpr const char* kNoLibraryShowsIt = "a library does not show them";
+constexpr const char* kNotShownByExecutable = "the executable has not shown them";
+constexpr const char* kNoExecutableShowsIt = "an executable does not show them";
 constexpr const char* kNothingAnswered = "no operation was answered";
 constexpr const char* kCheckOfWaits = "how long clients wait";
 
@@ -140,6 +142,10 @@ constexpr Cure kCures[] = {
     {"admin requests", "CompletesOrders", 4, "admin requests at the end",
      "set wavetank.CompletesOrders"}};
 
+// Instead of those of the first two rows.
+constexpr std::string_view kCuresOfExecutable[] = {"give --status, or print a report line",
+                                                   "write an adapter (docs/own-raft.md)"};
+
 void add_once(std::string_view words, std::string* list) {
     if (list->find(words) == list->npos)
         *list += fmt::format("{}{}", list->empty() ? "" : ", ", words);
@@ -187,20 +193,27 @@ MissingChecks missing_checks(const Session& session, const std::vector<Untested>
     std::erase_if(missing, [&](const Check& check) {
         return is_unanswered && !check.is_lost && check.what == kCheckOfWaits;
     });
-    for (const Cure& cure : kCures) {
+    const auto add_to_row = [&](const Cure& cure) {
         const auto is_cured = [&](const Check& check) {
             return !check.is_lost && check.what.starts_with(cure.check) &&
                    check.missing_because.find(cure.reason) != std::string::npos;
         };
-        if (std::erase_if(missing, is_cured) == 0) continue;
+        if (std::erase_if(missing, is_cured) == 0) return;
         add_once(cure.what, &rows[cure.row].what);
         add_once(cure.cure, &rows[cure.row].cure);
+    };
+    for (const Cure& cure : kCures) {
+        add_to_row(cure);
+        if (cure.row >= std::ssize(kCuresOfExecutable)) continue;
+        add_to_row(
+            {cure.check, kNotShownByExecutable, cure.row, cure.what, kCuresOfExecutable[cure.row]});
     }
     MissingChecks out;
     for (const auto& [place, row] : rows) out.rows.push_back(row);
     out.rows.insert(out.rows.end(), more.begin(), more.end());
     std::erase_if(missing, [&](const Check& check) {
-        return !out.rows.empty() && check.missing_because.starts_with(kNoLibraryShowsIt);
+        return !out.rows.empty() && (check.missing_because.starts_with(kNoLibraryShowsIt) ||
+                                     check.missing_because.starts_with(kNoExecutableShowsIt));
     });
     out.sentences = checks_in_words(missing);
     return out;

@@ -117,8 +117,8 @@ std::vector<LimitTally::Judged> LimitTally::judge(bool is_whole, KnownFailures* 
             judged.state = LimitState::Open;
         }
         if (judged.is_known()) known->count_limit(file_, judged.message);
-        all.push_back(
-            {result_of(judged, scenario_, file_), each.limit.for_each_value(), each.worst_seed});
+        all.push_back({result_of(judged, scenario_, file_), each.limit.for_each_value(),
+                       each.worst_seed, judged.needs_more_seeds});
     }
     return all;
 }

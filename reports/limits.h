@@ -50,6 +50,7 @@ class LimitTally {
         // If it is broken: a limit on each value, and the seed that breaks that one the most.
         std::string limit_of_run;
         uint64_t worst_seed = 0;
+        bool needs_more_seeds = false;  // for enough values
     };
     // `is_whole`: no run is missing. Known failures are counted in `known`.
     std::vector<Judged> judge(bool is_whole, KnownFailures* known) const;

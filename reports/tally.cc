@@ -156,6 +156,8 @@ std::vector<Requirement> Tally::requirements(bool is_whole, KnownFailures* known
             if (options_.is_shard) {
                 row.state = RowState::Waived;
                 row.message = "limit: " + row.name + " is judged by --merge";
+            } else if (options_.is_one_run && limit.needs_more_seeds) {
+                row.state = RowState::Waived;
             } else if (row.state == RowState::Broken && options_.is_real) {
                 row.state = RowState::Open;
                 row.message += "; real times depend on the machine";

@@ -48,6 +48,7 @@ class WithFakeTools(InFolder):
             """)
         for name in ("dependencies/need lint test budget mutants readme page fuzz determinism "
                      "toolchain real-runs ../bench/real-bugs ../bench/upstream/hunt "
+                     "../scenarios/systems/executables/gate "
                      "../build/clang-asan/wavetank ../build/actionlint/bin/actionlint "
                      "tuned cmake/test/bare_debian slurm/long_hunt ../bin/diff "
                      "../build/release/wavetank ../build/tuned/wavetank "

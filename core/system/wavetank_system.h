@@ -8,11 +8,13 @@
  * clock, in virtual time. Each seed gives other faults, and the same seed repeats a run exactly.
  * Any language with a C ABI will do. The rules:
  *
- *  - Do not use the machine's files or sockets. Ask the host (part 1). The time and the random
- *    numbers of the C and C++ standard libraries are the host's, too.
+ *  - Ask the host (part 1), or use the C and C++ standard libraries. Their time and their random
+ *    numbers are the host's, and their files and sockets are those of a simulated Linux
+ *    (docs/linux.md). No write and no socket reaches the real machine.
  *  - The host calls one of your functions at a time, and never from within one of its own. If your
  *    library starts threads, sleeps or waits, read docs/threads.md of the manual.
- *  - Time stands still while one of your functions runs, except in wt_sync.
+ *  - Time stands still while one of your functions runs, except in a sync. A system call takes a
+ *    microsecond, and each reading of a clock of the standard libraries takes 20 nanoseconds.
  *  - A server can crash without notice, also in the middle of a function: what it did after that
  *    moment has no effect. The next wavetank_create with the same id finds what its disk has kept.
  *  - All state belongs to one server. Servers share no globals, and nothing may depend on addresses
@@ -93,11 +95,12 @@ struct wt_host {
 
     /* The files of this server's disk. A write is visible to `read` at once, but durable only after
      * `sync`. A crash loses any unsynced writes and truncations, or some sectors of 512 bytes of a
-     * write. So a later write may survive an earlier one; a gap reads as zeros. Bytes that were not
-     * written to never change. A write creates its file, also if it has no bytes. For `read` and
-     * `truncate`, a missing file is empty. There are no folders: a name is any text.
-     * These functions return 0, and `read` the number of bytes. If the disk has failed, they return
-     * WT_FAILED (`read`: (size_t)WT_FAILED), but only if you export wavetank_disk_faults. */
+     * write. So a later write may survive an earlier one, but not within one sector; a gap reads as
+     * zeros. Bytes that were not written to never change. A write creates its file, also if it has
+     * no bytes. For `read` and `truncate`, a missing file is empty. There are no folders: a name is
+     * any text. The files are those of the folder /data of the server's Linux. These functions
+     * return 0, and `read` the number of bytes. If the disk has failed, they return WT_FAILED
+     * (`read`: (size_t)WT_FAILED), but only if you export wavetank_disk_faults. */
     int (*write)(wt_host*, const char* file, uint64_t offset, wt_bytes data);
     int (*truncate)(wt_host*, const char* file, uint64_t size); /* makes a file shorter */
     size_t (*read)(wt_host*, const char* file, uint64_t offset, void* to, size_t size);
@@ -158,7 +161,7 @@ struct wt_host {
     uint64_t run_random;
 
     /* For a kit that declares WT_PASSES_SYSTEM_CALLS. It makes a call on this server's simulated
-     * Linux (docs/threads.md), and returns the result or a negative errno.
+     * Linux (docs/linux.md), and returns the result or a negative errno.
      *
      * After WT_CALL_WAITS, wavetank_synced is called with the token when the call may go on. Then
      * make it again. It must have no timeout. After WT_CALL_NOT_SIMULATED, `deed` may say what the
@@ -226,9 +229,10 @@ typedef struct wt_state {
     uint64_t voters;
     uint64_t voters_index; /* index of the entry that made them the voters */
 } wt_state;
-/* Called after each event, with a state of zeros; it must change nothing. Scenarios need it ("crash
- * the leader"), and so do some checks. A whole store may leave everything 0, unless it
- * exports both wavetank_entry and wavetank_order.
+/* Called after each event, with a state of zeros; it must change nothing. If it crashes, the run is
+ * UNKNOWN; so it is for wavetank_entry, _learners and _describe. Scenarios need it ("crash
+ * the leader"), and so do some checks. A whole store without wavetank_entry may leave everything 0,
+ * or all but `term` and `role`. It is judged by what it shows in a short trial run.
  *
  * What it shows need not be durable yet. A term or vote counts only once the server has sent a
  * message with it, so it may be wrong in the middle of a start or a change. The host assumes:
@@ -288,7 +292,7 @@ enum { WT_NO_OLD_IDS = 1, WT_NO_TRANSFERS = 2, WT_NO_LEADER_REMOVAL = 4, WT_NO_D
 int wavetank_unsupported_orders(void);
 
 /* Returns the faults of disks that the library handles, as a sum. Without this function there are
- * none.
+ * none, except that a library which syncs files by system calls gets errors from these.
  *
  * WT_DISK_ERRORS: each function for files can fail for some time. A failed `sync` loses some of the
  * writes before it for ever, also if a later one succeeds. So never acknowledge them. Renames and
@@ -357,8 +361,7 @@ void wavetank_hold_ups(const wt_hold_ups* now);
  *
  * WT_SHOWS_ONLY_APPLIED: `commit` and `last` of wt_state are copies of `applied`, because the
  * library does not tell them. Results then do not speak of them.
- * WT_NO_MACHINE_CALLS: the library or its dependencies have code for sockets, files or threads, but
- * it never runs. So there is no warning about it.
+ * WT_NO_MACHINE_CALLS: has no effect.
  * WT_SHARES_CLOCK: its servers use `elapsed` instead of `now`, so faults of clocks are left out.
  * WT_NO_LEARNERS: wavetank_learners is exported by a kit, but the Raft has no learners.
  * WT_HOLDS_UP: it carries out the `hold_ups` of a scenario; see wavetank_hold_ups.
@@ -368,6 +371,7 @@ void wavetank_hold_ups(const wt_hold_ups* now);
  * files. Any sync there also stores all earlier creations, renames and removals.
  * WT_EXACT_FOLDER_SYNCS: with that, each of these needs a sync of its folder, as fsync(2) says.
  * WT_SURVIVES_CRASHES: a crash only pauses a server, so a file that asks for one is UNKNOWN.
+ * WT_NO_CAS: a whole store has only reads and writes, so it gets no WT_CAS.
  *
  * The other two are promises, which Wavetank then checks:
  *
@@ -388,7 +392,8 @@ enum {
     WT_STOPS_ON_PURPOSE = 128,
     WT_PASSES_SYSTEM_CALLS = 256,
     WT_EXACT_FOLDER_SYNCS = 512,
-    WT_SURVIVES_CRASHES = 1024
+    WT_SURVIVES_CRASHES = 1024,
+    WT_NO_CAS = 2048
 };
 int wavetank_traits(void);
 

@@ -13,6 +13,10 @@
  *    return. The bytes of wt_apply and wt_save are valid until that thread calls one again.
  *  - wavetank_look and wavetank_entry run while all threads stand still, and must not wait. They
  *    pass through the locks of C and C++, so they can call functions that lock.
+ *  - The simulated Linux (docs/linux.md) has TCP, epoll, timers, files and folders. Server 2 is
+ *    "server2" or 10.0.0.2. wavetank_receive is optional. wavetank_describe also gets the data of a
+ *    connection, from the beginning of a write on; it may be cut off, or have several messages.
+ *  - A disk error is an errno, and `abort` and `exit` after it count as wt_stop.
  */
 #pragma once
 
@@ -22,13 +26,11 @@ extern "C" {
 
 /* Returns 0, or a sum.
  *
- * WT_OWN_SOCKETS_AND_FILES: the system calls of the library go to a simulated Linux, with TCP,
- * epoll, timers, files and folders. Server 2 is "server2" or 10.0.0.2. wavetank_receive is
- * optional. wavetank_describe also gets the data of a connection, from the beginning of a write on;
- * it may be cut off, or have several messages. With wavetank_disk_faults, a disk error is an errno,
- * and `abort` and `exit` after it count as wt_stop. WT_SYNCS_COVER_ALL_NAMES: with that, any sync
- * also stores all earlier creations, renames and removals. Otherwise each needs a sync of its
- * folder, as fsync(2) says.
+ * WT_SYNCS_COVER_ALL_NAMES: the file system promises what ext4 does. Any sync also stores all
+ * earlier creations, renames and removals, a crash keeps these in their order, and a rename that
+ * replaces a file survives only with its data. Otherwise each needs a sync of its folder, as
+ * fsync(2) says. WT_OWN_SOCKETS_AND_FILES: has no effect, because each library has the simulated
+ * Linux.
  *
  * The other two show whether a failure needs a race.
  *

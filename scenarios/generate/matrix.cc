@@ -45,6 +45,7 @@ void window(Setup* setup) {
 template <uint64_t entries, uint64_t trailing>
 void snapshots(Setup* setup) {
     setup->options.snapshot_entries = entries;
+    if (!setup->system.empty()) return;  // a library is told nothing else
     setup->options.snapshot_bytes = 0;
     setup->options.snapshot_trailing_entries = trailing;
     // So small that a snapshot is sent in several pieces.

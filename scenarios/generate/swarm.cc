@@ -25,6 +25,20 @@ void draw_hold_ups(Draws& draws, Setup* setup) {
                        .after_first_write = true};
 }
 
+// A production Raft may need seconds for its start, and faults meanwhile would keep it from ever
+// serving. Hold-ups wait for the first write, too.
+void draw_library_start(Draws& draws, Setup* setup) {
+    if (!setup->nemesis || !setup->timeline.empty()) return;
+    if (setup->hold_ups || draws.happens("wait_for_answer", 85))
+        setup->nemesis->wait_for_answer = seconds(5) + setup->options.election_timeout_max * 10;
+}
+
+void draw_socket_buffers(Draws& draws, Setup* setup) {
+    // A buffer of the least size would carry large values too slowly.
+    if (setup->workload.value_bytes > 4096 || !draws.happens("socket_buffer_bytes", 25)) return;
+    setup->socket_buffer_bytes = 1U << draws.between("socket_buffer_bytes.bits", {12, 15});
+}
+
 // An interim leader seldom wins by chance. Here its timer fires first, because its clock jumps,
 // which a lease would not allow. Then a fault mostly hits its successor.
 void draw_interim_leader(Draws& draws, Setup* setup) {
@@ -84,8 +98,13 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
         draw_server_sessions(draws, &setup);
     }
     draw_processor(draws, &setup);
-    if (target <= SwarmTarget::Library) draw_hold_ups(draws, &setup);
-    if (target > SwarmTarget::Library) draw_interim_leader(draws, &setup);
+    if (target > SwarmTarget::Library) {
+        draw_interim_leader(draws, &setup);
+    } else {
+        draw_hold_ups(draws, &setup);
+        draw_library_start(draws, &setup);
+        draw_socket_buffers(draws, &setup);
+    }
     return setup;
 }
 

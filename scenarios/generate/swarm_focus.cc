@@ -197,6 +197,32 @@ void draw_lasting_fault(Draws& draws, Setup* setup) {
     setup->nemesis = nemesis;
 }
 
+void draw_long_absence(Draws& draws, Setup* setup) {
+    const Duration absence = seconds(1);
+    const uint64_t writes = draws.scaled("absence.writes", {30, 1200});
+    setup->options = Options();
+    setup->options.snapshot_entries = writes / 4;
+    setup->options.snapshot_trailing_entries = 0;
+    setup->sessions = SessionLimits();
+    setup->network = setup->client_network = LinkQuality();
+    setup->links.clear();
+    setup->disk.write = DiskQuality().write;
+    setup->disks.clear();
+    WorkloadSetup& workload = setup->workload = WorkloadSetup();
+    workload.clients = 4;
+    workload.keys = 20;
+    workload.mix = {.get = 1, .put = 8, .append = 0, .cas = 1, .erase = 0};
+    workload.think = uniform({}, microseconds(static_cast<int64_t>(6'000'000 / writes)));
+    NemesisSetup nemesis;
+    nemesis.crash = 3;
+    nemesis.one_way = nemesis.isolate_leader = 1;
+    nemesis.interval = uniform({}, milliseconds(200));
+    nemesis.duration = uniform(absence, absence * 3 / 2);
+    nemesis.active_max = 1;
+    setup->nemesis = nemesis;
+    setup->duration = absence * 2;
+}
+
 void draw_ambush(Draws& draws, Setup* setup) {
     draw_short_timeouts(draws, setup);
     NemesisSetup nemesis;

@@ -60,6 +60,9 @@ void draw_changes_behind_disk(Draws& draws, Setup* setup);
 void draw_lossy_compaction(Draws& draws, Setup* setup);
 // One server is sick for the rest of the run, and the servers stand in three regions.
 void draw_lasting_fault(Draws& draws, Setup* setup);
+// One server misses so many writes that it needs a snapshot, even if its Raft has its own
+// threshold.
+void draw_long_absence(Draws& draws, Setup* setup);
 // Faults that wait for rare states, with few others.
 void draw_ambush(Draws& draws, Setup* setup);
 void draw_ambush_in_snapshots(Draws& draws, Setup* setup);

@@ -73,6 +73,9 @@ static const SwarmProfile& by_weight(std::span<const SwarmProfile> profiles, uin
 }
 
 const SwarmProfile& draw_profile(Draws& draws, SwarmTarget target) {
+    static const SwarmProfile kAbsence{"long absence",     0, 0, 0, draw_long_absence, {3, 3, 3, 5},
+                                       StorageKind::Memory};
+    if (target <= SwarmTarget::Library && draws.happens("long_absence", 10)) return kAbsence;
     if (draws.happens("aims", target == SwarmTarget::HiddenLog ? 40 : 15)) {
         return by_weight(aiming_profiles(), draws.between("aim", {0, 999}), target);
     }

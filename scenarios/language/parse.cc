@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <string>
 
+#include "core/base/hash.h"
 #include "core/base/letters.h"
 #include "core/base/text.h"
 #include "core/config/deployment.h"
@@ -14,6 +15,7 @@
 #include "scenarios/language/fields/measure_fields.h"
 #include "scenarios/language/fields/setup_fields.h"
 #include "scenarios/language/fields/timeline.h"
+#include "scenarios/language/schema.h"
 #include "scenarios/language/settings.h"
 #include "scenarios/language/sizes.h"
 #include "scenarios/language/step_texts.h"
@@ -101,6 +103,34 @@ void for_each_field(ScenarioOrigin* origin, const Visit& visit) {
     visit("real", &origin->real);
     visit("check_determinism", &origin->check_determinism);
     visit("swarm", &origin->swarm);
+    visit("files_digest", &origin->inputs.files);
+    visit("processor_digest", &origin->inputs.processor);
+}
+
+template <class Visit>
+void for_each_field(Executable* executable, const Visit& visit) {
+    visit("command", &executable->command);
+    visit("client", &executable->client);
+    visit("client_command", &executable->client_command);
+    visit("http", &executable->http);
+    visit("status", &executable->status);
+    visit("read", &executable->folders);
+}
+
+// Adds a block with the fields that do not have their defaults, if there are any.
+template <class Fields>
+void add_block(const char* name, Fields fields, TextTree* tree,
+               std::optional<uint64_t> checksum = {}) {
+    TextTree block;
+    for_each_field(&fields, [&]<class Value>(const char* field, const Value* value) {
+        if constexpr (std::same_as<Value, std::vector<std::string>>) {
+            for (const std::string& each : *value) block.add(field, each);
+        } else if (*value != Value()) {
+            block.add(field, *value);
+        }
+    });
+    if (checksum) block.add("checksum", *checksum);
+    if (!block.fields.empty()) tree->add(name, block);
 }
 
 // The line in which `shrink` of release 0.6.0 named the library; empty if there is none.
@@ -116,17 +146,43 @@ ScenarioOrigin read_origin(const Block& file, std::string_view text) {
     std::string story;
     file.read("story", &story);
     ScenarioOrigin origin{.swarm = story.starts_with(kDrawnStory)};
+    if (file.has("executable")) {
+        const Block block = file.child("executable");
+        for_each_field(&origin.executable,
+                       [&](const char* name, auto* value) { block.read(name, value); });
+        if (block.given("command") && origin.executable.command.empty())
+            block.error("command", "the command is empty");
+    }
     if (file.has("origin")) {
         const Block block = file.child("origin");
         for_each_field(&origin, [&](const char* name, auto* value) { block.read(name, value); });
-        if (origin.system.empty() && !origin.upgrade.empty())
+        if (origin.system.empty() && !file.has("executable") && !origin.upgrade.empty())
             block.error("upgrade", "upgrade needs system, with which the servers begin");
+        if (!origin.system.empty() && file.has("executable"))
+            block.error("system", "the servers are either a library or an executable, not both");
     } else if (const std::string_view comment = old_origin_in(text); !comment.empty()) {
         origin.system = comment.substr(0, comment.rfind(';')).substr(kOldOriginComment.size());
         // That is the story which `shrink` gives to a scenario of the swarm.
         origin.swarm |= std::ranges::count(kOracleRules, story, &OracleRule::rule) > 0;
     }
     return origin;
+}
+
+// Of all that decides which faults a run has.
+uint64_t checksum_of(std::string_view text) {
+    const auto file = message_of(std::string(text));
+    for (const char* name :
+         {"name", "story", "seed", "known_failure", "origin", "executable", "conformance"})
+        file->GetReflection()->ClearField(file.get(), file->GetDescriptor()->FindFieldByName(name));
+    return hash_bytes(file->SerializeAsString());
+}
+
+// Requires a text without mistakes.
+bool is_edited(std::string_view text) {
+    if (text.find("checksum") == text.npos) return false;
+    const auto file = message_of(std::string(text));
+    const scenario::Origin& origin = dynamic_cast<const scenario::Scenario&>(*file).origin();
+    return origin.has_checksum() && origin.checksum() != checksum_of(text);
 }
 
 Setup read_setup(const Block& file, std::string_view text, std::string_view file_name) {
@@ -137,7 +193,9 @@ Setup read_setup(const Block& file, std::string_view text, std::string_view file
     read_story(file, &setup);
     file.read("seed", &setup.seeds);
     read_setup_fields(file, &setup);
-    for (const char* name : {"options", "link", "clients", "nemesis", "hold_ups", "liveness"}) {
+    for (const char* name : {"options", "server_options", "server_priority", "sessions",
+                             "server_sessions", "network", "link", "disk", "server_disk",
+                             "processor", "clock", "clients", "nemesis", "hold_ups", "liveness"}) {
         for (const Block& block : file.children(name))
             setup.lines[name].push_back(static_cast<uint32_t>(block.place().line));
     }
@@ -156,6 +214,7 @@ Result<Setup> parse_scenario(std::string_view text, std::string_view file_name) 
         scenario_file(text, file_name),
         [&](const Block& file) { return read_setup(file, text, file_name); });
     if (setup.ok()) {
+        setup.value().is_edited = !setup.value().is_from_file && is_edited(text);
         std::string plain(text);
         if (!make_plain(plain, kScenarioText)) quote_steps(plain, setup.value().timeline);
     }
@@ -168,24 +227,26 @@ Result<Setup> parse_scenario(std::string_view text, std::string_view file_name) 
 
 ScenarioOrigin origin_of(std::string_view text) {
     const auto has = [&](std::string_view part) { return text.find(part) != text.npos; };
-    if (!has("origin") && !has(kDrawnStory) && !has(kOldOriginComment)) return {};
+    if (!has("origin") && !has("executable") && !has(kDrawnStory) && !has(kOldOriginComment))
+        return {};
     const Result<ScenarioOrigin> origin = read_text_format<ScenarioOrigin>(
         scenario_file(text, ""), [&](const Block& file) { return read_origin(file, text); });
     return origin.ok() ? origin.value() : ScenarioOrigin();
 }
 
-std::string with_origin(std::string text, const ScenarioOrigin& origin) {
+std::string with_origin(std::string text, const ScenarioOrigin& origin, bool was_edited) {
+    std::optional<uint64_t> checksum;
+    if (origin.swarm && parse_scenario(text, "").ok())
+        checksum = was_edited || is_edited(text) ? 0 : checksum_of(text);
     if (const std::string_view comment = old_origin_in(text); !comment.empty())
         text.erase(static_cast<std::size_t>(comment.data() - text.data()), comment.size());
-    if (text.find("origin") != text.npos) text = with_setting(text, "origin=").value();
-    TextTree block;
-    ScenarioOrigin copy = origin;
-    for_each_field(&copy, [&]<class Value>(const char* name, const Value* value) {
-        if (*value != Value()) block.add(name, *value);
-    });
-    if (block.fields.empty()) return text;
+    for (const std::string name : {"origin", "executable"}) {
+        if (text.find(name) != text.npos) text = with_setting(text, name + "=").value();
+    }
     TextTree tree;
-    tree.add("origin", block);
+    add_block("executable", origin.executable, &tree);
+    add_block("origin", origin, &tree, checksum);
+    if (tree.fields.empty()) return text;
     return text.substr(0, text.find_last_not_of(" \n") + 1) + "\n" + tree.layout();
 }
 

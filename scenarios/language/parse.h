@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "core/base/result.h"
+#include "sim/exec/executable.h"
 #include "sim/setup/setup.h"
 
 namespace wavetank {
@@ -16,7 +17,7 @@ namespace wavetank {
 // none.
 Result<Setup> parse_scenario(std::string_view text, std::string_view file_name);
 
-// The block `origin`; scenario.proto explains its fields.
+// The blocks `origin` and `executable`; scenario.proto explains their fields.
 struct ScenarioOrigin {
     std::string system = {};
     std::string upgrade = {};
@@ -25,12 +26,15 @@ struct ScenarioOrigin {
     bool real = false;
     bool check_determinism = false;
     bool swarm = false;
+    Executable executable = {};
+    RealInputs inputs = {};
     friend bool operator==(const ScenarioOrigin&, const ScenarioOrigin&) = default;
 };
 // Without the block, it is what the story and the comments of release 0.6.0 say.
 ScenarioOrigin origin_of(std::string_view text);
 // The same scenario with this origin instead of its own. All other lines keep their numbers.
-std::string with_origin(std::string text, const ScenarioOrigin& origin);
+// One of the swarm gets a checksum, which does not fit if it has been edited (Setup::is_edited).
+std::string with_origin(std::string text, const ScenarioOrigin& origin, bool was_edited = false);
 
 // The plain text (core/text/text_file.h) of a scenario file; "-" is standard input.
 Result<std::string> read_scenario_file(const std::string& path);

@@ -236,7 +236,9 @@ std::optional<FailingScenario> with_steps(Trials& trials, const FailingScenario&
     if (!random.nemesis) return std::nullopt;
     return rewritten(trials, scenario.seed, random, [](const MakeRun& run, Setup* setup) {
         std::vector<Step> steps;
-        run({.faults = &steps});
+        Duration duration = setup->duration;
+        run({.faults = &steps, .duration = &duration});
+        setup->duration = duration;
         const bool has_own_steps = !setup->timeline.empty();
         for (Step& step : steps) {
             step.independent = has_own_steps;

@@ -37,7 +37,8 @@ struct StoppedRun {
     std::vector<Operation> history;  // if keep_history was set
     bool out_of_time = false;        // StopAt::progress has stopped it
     bool reached_time = false;       // StopAt::time has
-    std::string busiest_link = {};   // if it is out of time
+    std::string busiest_link = {};   // these two: if it is out of time
+    std::string awaited = {};
 };
 
 class Engine {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/base/result.h"
+#include "reports/session.h"
 #include "sim/setup/system_setup.h"
 
 namespace wavetank {
@@ -15,8 +16,8 @@ struct LibraryPaths {
 };
 
 // Loads each library in another process. Both must have a capability, so that a scenario can use it
-// during the whole run. The error begins with the option whose library cannot be used. Calls that
-// are not simulated get a warning on stderr.
-Result<SystemSetup> load_system(const LibraryPaths& paths);
+// during the whole run. The error begins with the option whose library cannot be used.
+// `timeout` is for its trial (library_trial.h).
+Result<SystemSetup> load_system(const LibraryPaths& paths, Duration timeout = kRunTimeout);
 
 }  // namespace wavetank

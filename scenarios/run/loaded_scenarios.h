@@ -24,6 +24,7 @@ struct LoadedScenario {
     // and the name and value of everything that was varied.
     std::string options;
     std::vector<std::pair<std::string, std::string>> coordinates;
+    std::vector<std::string> settings = {};  // of these options
     // The limits that these options give.
     std::vector<std::string> given_limits = {};
     // The other variants that the file's limits are for. Their settings leave only these limits.

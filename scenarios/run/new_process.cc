@@ -13,6 +13,7 @@
 #include "core/process/subprocess.h"
 #include "reports/session.h"
 #include "reports/stored/event_digests.h"
+#include "scenarios/run/runner.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -32,8 +33,8 @@ std::optional<Finding> compare_with_new_process(const OneRun& run, uint64_t last
                                       "--timeout=" + to_string(timeout),
                                       "--write-event-digests=" + file};
     const SystemSetup& system = run.setup.system;
-    if (!system.empty()) words.push_back("--system=" + system.library);
-    if (!system.upgrade.empty()) words.push_back("--upgrade=" + system.upgrade);
+    for (const auto& [name, value] : options_of(system))
+        words.push_back(fmt::format("{}={}", name, value));
     if (last_event != UINT64_MAX) words.push_back(fmt::format("--until={}", last_event));
     // It gets the environment with which this program began, and not what a library has set since.
     std::string variables = read_file("/proc/self/environ").value_or("");

@@ -70,17 +70,22 @@ StoppedRun run_watched(const OneRun& run, RunOptions options, const StopAt& stop
 // `partial`: the record of the run that was stopped. Another machine stops it elsewhere, so there
 // is no digest.
 void add_time_out(const Setup& setup, const RunRecord& partial, std::string_view which,
-                  const std::string& traffic, RunRecord* record) {
+                  const StoppedRun& stopped, RunRecord* record) {
     std::string message = fmt::format(
         "the real time was over while events still advanced: {} reached {} (event {}), and its "
-        "duration is {}; give a larger --timeout",
-        which, rounded(partial.ended - Instant()), partial.events, to_string(setup.duration));
+        "duration is {}; {}",
+        which, rounded(partial.ended - Instant()), partial.events, to_string(setup.duration),
+        stopped.awaited.empty()
+            ? "give a larger --timeout"
+            : "unless a larger --timeout helps, the recovery waits for ever, and would end with: " +
+                  stopped.awaited);
     // Heartbeats and a few messages for each operation explain a usual run.
     const auto beats =
         static_cast<uint64_t>(partial.ended.nanos / setup.options.heartbeat_interval.nanos);
     const uint64_t causes = beats + partial.operations_ok + partial.operations_info + 1;
     if (partial.messages_sent / causes > uint64_t{10} * setup.servers) {
-        message += ". But first look for a message that is repeated without a pause: " + traffic;
+        message += ". But first look for a message that is repeated without a pause: " +
+                   stopped.busiest_link;
     }
     record->findings.insert(record->findings.begin(),
                             limit_finding(RunEnd::Timeout, std::move(message)));
@@ -100,7 +105,9 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
     finding.message = fmt::format("two runs of seed {} differ: digests {} and {}, {} and {} events",
                                   run.seed, digest_text(first.digest), digest_text(second.digest),
                                   first.events, second.events);
-    if (!run.setup.system.empty()) {
+    if (run.setup.system.is_executable()) {
+        finding.message += "; does the server execute rdrand, or list a real folder that changes?";
+    } else if (!run.setup.system.empty()) {
         finding.message +=
             "; does the library use addresses, memory that it has not set, real threads, files, "
             "or globals that outlive a run, as those of Go do?";
@@ -134,8 +141,7 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
     const StoppedRun second = run_watched(run, {.event_digests = &again}, stop);
     if (second.out_of_time) {
         if (record.verdict() == Verdict::Fail) return;
-        return add_time_out(run.setup, second.record, "the repetition of the run",
-                            second.busiest_link, &record);
+        return add_time_out(run.setup, second.record, "the repetition of the run", second, &record);
     }
     const std::optional<uint64_t> event = first_different_event(digests, again);
     std::optional<Finding> finding;
@@ -208,7 +214,7 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
     made.record = std::move(first.record);
     made.states = std::move(first.states);
     if (first.out_of_time) {
-        add_time_out(run.setup, made.record, "the run", first.busiest_link, &made.record);
+        add_time_out(run.setup, made.record, "the run", first, &made.record);
     } else if (options.judges_history_so_far) {
         return made;
     } else if (twice || (repeats_failure && made.record.verdict() == Verdict::Fail)) {

@@ -132,6 +132,8 @@ class Runner {
     int signal_ = 0;
 };
 
+// The options that give this library or executable, each with its value.
+std::vector<std::pair<std::string, std::string>> options_of(const SystemSetup& system);
 // The options that give this system, for a shell; empty for our own core.
 std::string words_of(const SystemSetup& system);
 

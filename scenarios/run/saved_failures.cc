@@ -8,7 +8,8 @@
 #include <map>
 
 #include "core/base/text.h"
-#include "scenarios/run/load_system.h"
+#include "scenarios/run/executable/saved_executable.h"
+#include "scenarios/run/executable/system_file.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -27,10 +28,24 @@ Error needs(const std::string& file, const std::string& what) {
     return Error{printable(fmt::format("'{}' is a run with {}", file, what))};
 }
 
+// `given` is no library and no executable.
+Result<SystemSetup> executable_of(const LoadedScenario& file, const ScenarioOrigin& origin,
+                                  const SystemSetup& given,
+                                  std::map<std::string, SystemSetup>* loaded) {
+    const std::string key = words_of({.upgrade = origin.upgrade, .executable = origin.executable});
+    if (loaded->contains(key)) return loaded->at(key);
+    const Result<SystemSetup> system = load_saved_executable(origin, given.executable.folders);
+    if (!system.ok()) return Error{printable("'" + file.file + "' " + system.error().message)};
+    return (*loaded)[key] = system.value();
+}
+
 // The servers for a file; `loaded` has those of earlier files.
 Result<SystemSetup> system_of(const LoadedScenario& file, const SystemSetup& given,
                               std::map<std::string, SystemSetup>* loaded) {
     const ScenarioOrigin origin = origin_of(file.text);
+    if (given.is_executable()) return given;
+    if (!origin.executable.command.empty())
+        return given.empty() ? executable_of(file, origin, given, loaded) : given;
     SystemSetup wanted = given;
     for (const auto& [saved, path] :
          {std::pair{&origin.system, &wanted.library}, {&origin.upgrade, &wanted.upgrade}}) {
@@ -42,7 +57,7 @@ Result<SystemSetup> system_of(const LoadedScenario& file, const SystemSetup& giv
     const std::string key = words_of(wanted);
     if (key == words_of(given)) return given;
     if (loaded->contains(key)) return loaded->at(key);
-    const Result<SystemSetup> system = load_system(
+    const Result<SystemSetup> system = load_system_file(
         {wanted.library, wanted.upgrade.empty() ? std::nullopt : std::optional(wanted.upgrade)});
     if (!system.ok()) return needs(file.file, system.error().message);
     return (*loaded)[key] = system.value();
@@ -53,14 +68,17 @@ Result<SystemSetup> system_of(const LoadedScenario& file, const SystemSetup& giv
 ScenarioOrigin origin_of_run(const Runner& runner, const SystemSetup& system,
                              const RunRecord& record) {
     std::error_code none;
-    return {.system = short_path(system.library),
-            .upgrade = short_path(system.upgrade),
-            .directory = system.empty() ? "" : fs::current_path(none),
-            .application =
-                runner.has_application() ? fs::path(runner.options().program).filename() : "",
-            .real = runner.engine().system().real,
-            .check_determinism =
-                std::ranges::count(record.findings, kDeterminismRule, &Finding::oracle) > 0};
+    return {
+        .system = short_path(system.library),
+        .upgrade = system.is_executable() ? system.upgrade : short_path(system.upgrade),
+        .directory = system.empty() ? "" : fs::current_path(none),
+        .application =
+            runner.has_application() ? fs::path(runner.options().program).filename() : "",
+        .real = runner.engine().system().real,
+        .check_determinism =
+            std::ranges::count(record.findings, kDeterminismRule, &Finding::oracle) > 0,
+        .executable = system.library.empty() && !system.empty() ? system.executable : Executable(),
+        .inputs = system.inputs};
 }
 
 Result<std::string> find_library(const std::string& library, const ScenarioOrigin& origin,
@@ -101,8 +119,9 @@ std::optional<Error> apply_checks(Runner& runner, const ScenarioOrigin& origin,
     }
     if (!origin.application.empty() && !runner.has_application())
         return needs(file, "the application of '" + origin.application + "'; use that program");
-    if (!origin.system.empty() && (is_real || runner.has_application()))
-        return needs(file, "--system, which only simulated runs of `wavetank` can use");
+    const bool has_system = !origin.system.empty() || !origin.executable.command.empty();
+    if (has_system && (is_real || runner.has_application()))
+        return needs(file, "--system or --exec, which only simulated runs of `wavetank` can use");
     if (origin.check_determinism && !is_real) runner.check_determinism();
     return std::nullopt;
 }
@@ -114,6 +133,7 @@ std::optional<Error> apply_libraries(Runner& runner, std::vector<LoadedScenario>
     for (LoadedScenario& file : *files) {
         const Result<SystemSetup> system = system_of(file, given, &loaded);
         if (!system.ok()) return system.error();
+        warn_of_other_inputs(origin_of(file.text), system.value(), file.file);
         const std::string words = words_of(system.value());
         for_all &= words != words_of(given) && loaded.size() == 1;
         if (words == words_of(given)) continue;

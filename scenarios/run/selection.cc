@@ -17,11 +17,31 @@
 #include "scenarios/language/settings.h"
 #include "scenarios/run/saved_failures.h"
 #include "scenarios/run/scenario_libraries.h"
+#include "scenarios/run/wanted_runs.h"
+#include "sim/run/unmet_settings.h"
+#include "sim/setup/needs.h"
 
 namespace wavetank {
 namespace {
 
+// True if the system ignores or refuses what --set or --vary has given.
+bool has_ignored_setting(const LoadedScenario& file) {
+    const Capabilities can = file.setup.system.can();
+    return std::ranges::any_of(file.settings, [&](const std::string& setting) {
+        const std::string path = setting.substr(0, setting.find('='));
+        const auto refuses = [&](const Need& need) {
+            return !(can.*need.of) && !need.field.empty() && path.starts_with(need.field);
+        };
+        const auto ignores = [&](const Unmet& unmet) {
+            return unmet.why.find(" " + path.substr(path.rfind('.') + 1) + ";") != unmet.why.npos;
+        };
+        return std::ranges::any_of(needs_of(file.setup), refuses) ||
+               std::ranges::any_of(unsupported_settings(file.setup), ignores);
+    });
+}
+
 bool is_named(const LoadedScenario& file, const Selection& selection) {
+    if (has_ignored_setting(file)) return true;
     const std::string stem = std::filesystem::path(file.file).stem();
     return std::ranges::any_of(selection.paths, [&](const std::string& path) {
         std::error_code none;
@@ -58,7 +78,10 @@ Result<SelectedScenarios> load_matrix(const Engine& engine, const Selection& sel
                                  files.size())};
     }
     for (const LoadedScenario& file : files) {
-        std::vector<MatrixRow> rows = engine.matrix(file.setup);
+        Setup setup = file.setup;
+        for (std::string& factor : factors_against_settings(engine, file))
+            setup.matrix_leave_out.push_back(std::move(factor));
+        std::vector<MatrixRow> rows = engine.matrix(setup);
         if (selection.row && *selection.row > rows.size()) {
             return Error{fmt::format("--row {}: the matrix of {} has rows 1 to {}", *selection.row,
                                      file.setup.name, rows.size())};
@@ -118,13 +141,16 @@ std::optional<Error> apply_origins(Runner& runner, std::vector<LoadedScenario>* 
 bool is_saved_failure(const LoadedScenario& file) {
     ScenarioOrigin origin = origin_of(file.text);
     origin.swarm &= !file.setup.seeds.empty();
+    origin.executable = {};
     return file.recorded_seed || (origin != ScenarioOrigin() && !is_in_library(file.file));
 }
 
 // A library has lost a fault that it had when it failed, so a pass does not show that it is cured.
 // Clocks do not count, because earlier releases drew them also for libraries that they never reach.
 void doubt_without_faults(const LoadedScenario& file, std::vector<Requirement>* results) {
-    if (file.setup.is_from_file || origin_of(file.text).system.empty()) return;
+    const ScenarioOrigin origin = origin_of(file.text);
+    if (file.setup.is_from_file || (origin.system.empty() && origin.executable.command.empty()))
+        return;
     for (const Unmet& lost : file.setup.system.left_out) {
         if (lost.kind != RequirementKind::OfFault || lost.key.starts_with("clock")) continue;
         results->push_back({RequirementKind::OfFile, file.setup.name, file.file, lost.key,
@@ -307,8 +333,7 @@ Session session_of(const Runner& runner, const Selected& scenario, const Setup& 
                    .wall = {}};
     entry.record.scenario = scenario.name;
     for (const KnownFailure& failure : setup.known_failures) session.known.declare(failure, "");
-    Tally tally({.is_one_run = true},
-                {{.name = scenario.name, .file = scenario.file, .is_named = scenario.is_named}});
+    Tally tally = tally_of_one_run(scenario);
     tally.add(0, record);
     session.requirements = tally.requirements(true, &session.known);
     add_run(session, std::move(entry));

@@ -199,7 +199,10 @@ StoppedRun SimulationEngine::run(const Setup& setup, uint64_t seed, const RunOpt
         stop.progress->stage = out.out_of_time ? RunStage::Reports : RunStage::Checks;
     }
     for (const ServerId server : stop.describe) out.states.push_back(simulation.describe(server));
-    if (out.out_of_time) out.busiest_link = simulation.busiest_link();
+    if (out.out_of_time) {
+        out.busiest_link = simulation.busiest_link();
+        out.awaited = simulation.awaited();
+    }
     out.next = simulation.server_of_next_event();
     if (stop.keep_history) out.history = simulation.history().operations();
     out.record = simulation.finish();

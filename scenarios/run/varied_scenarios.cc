@@ -85,6 +85,7 @@ Result<LoadedScenario> with_combination(const Engine& engine, const LoadedScenar
     LoadedScenario scenario = original;
     scenario.options = words_of(ScenarioChanges{.settings = combination.settings});
     scenario.coordinates = combination.coordinates;
+    scenario.settings = combination.settings;
     Result<std::string> text = with_settings(original.text, combination.settings);
     if (!text.ok()) return text.error();
     scenario.text = std::move(text.value());
@@ -227,6 +228,30 @@ std::string words_of(const ScenarioChanges& changes) {
     for (const std::string& setting : changes.settings) words += " --set " + shell_quoted(setting);
     for (const std::string& text : changes.variations) words += " --vary " + shell_quoted(text);
     return words;
+}
+
+// A setting is undone if making it again changes the scenario. Some always do, as by adding a step.
+std::vector<std::string> factors_against_settings(const Engine& engine,
+                                                  const LoadedScenario& scenario) {
+    const auto lacks = [&](const Setup& setup, const std::string& setting) {
+        const std::string printed = engine.print(setup);
+        const Result<std::string> text = with_settings(printed, {setting});
+        const Result<Setup> again =
+            text.ok() ? engine.parse(text.value(), setup.name) : text.error();
+        return !again.ok() || engine.print(again.value()) != printed;
+    };
+    std::vector<std::string> settings = scenario.settings;
+    std::erase_if(settings, [&](const std::string& each) { return lacks(scenario.setup, each); });
+    const auto undoes_one = [&](const MatrixValue& value) {
+        Setup row = scenario.setup;
+        value.apply(&row);
+        return std::ranges::any_of(settings, [&](const auto& each) { return lacks(row, each); });
+    };
+    std::vector<std::string> names;
+    for (const MatrixFactor& factor : matrix_factors()) {
+        if (std::ranges::any_of(factor.values, undoes_one)) names.emplace_back(factor.name);
+    }
+    return names;
 }
 
 Result<std::vector<LoadedScenario>> varied(const Engine& engine,

@@ -24,6 +24,10 @@ struct ScenarioChanges {
 // The options that ask for these changes, each after a blank, quoted for a shell.
 std::string words_of(const ScenarioChanges& changes);
 
+// The factors of the matrix that would undo one of the scenario's settings.
+std::vector<std::string> factors_against_settings(const Engine& engine,
+                                                  const LoadedScenario& scenario);
+
 // The error names the settings, and has the parser's messages.
 Result<std::vector<LoadedScenario>> varied(const Engine& engine,
                                            std::vector<LoadedScenario> scenarios,

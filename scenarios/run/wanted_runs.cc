@@ -31,6 +31,10 @@ std::vector<const Selected*> with_variants(const std::vector<Selected>& scenario
     return all;
 }
 
+Tally tally_of_one_run(const Selected& scenario) {
+    return {{.is_one_run = true}, {tallied(scenario)}};
+}
+
 Tally tally_of(const std::vector<Selected>& scenarios, const Tally::Options& options) {
     std::vector<Tally::Scenario> all;
     for (const Selected& each : scenarios) {

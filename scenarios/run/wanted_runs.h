@@ -13,6 +13,7 @@ namespace wavetank {
 // As the tally numbers them: the scenarios, and then the variants that their limits are for.
 std::vector<const Selected*> with_variants(const std::vector<Selected>& scenarios);
 
+Tally tally_of_one_run(const Selected& scenario);
 Tally tally_of(const std::vector<Selected>& scenarios, const Tally::Options& options);
 
 // Ends early after a signal.

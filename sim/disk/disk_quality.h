@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "core/base/fields.h"
+#include "sim/kernel/chance.h"
 #include "sim/kernel/latency.h"
 
 namespace wavetank {
@@ -15,6 +16,17 @@ enum class CrashRule : uint8_t {
     InOrder,  // the first few survive completely
     Torn,     // the first few survive, and the first parts of the next one
 };
+
+enum class CrashCause : uint8_t {
+    PowerCut,
+    Kill,  // only the process ends, so the page cache keeps its unsynced writes
+};
+// For a crash whose cause the scenario leaves open. A server that stops because of an error usually
+// keeps its power.
+inline CrashCause drawn_crash_cause(CrashRule rule, uint64_t bits, bool follows_error) {
+    const bool is_kill = rule != CrashRule::LoseAll && below(bits, 3) < (follows_error ? 2U : 1U);
+    return is_kill ? CrashCause::Kill : CrashCause::PowerCut;
+}
 
 // The storage that a server uses.
 enum class StorageKind : uint8_t {

@@ -37,7 +37,9 @@ void MemoryDisk::crash(const Crash& crash) {
     read_failed_ = false;
     const std::size_t pending = contents_.pending();
     MemoryStorage::Survivors survivors;
-    if (quality_.on_crash != CrashRule::LoseAll && pending > 0) {
+    if (crash.cause == CrashCause::Kill) {
+        survivors.whole = pending;
+    } else if (quality_.on_crash != CrashRule::LoseAll && pending > 0) {
         survivors.whole = below(draw(ChanceKind::CrashSurvivors, crash.ordinal), pending + 1);
     }
     if (quality_.on_crash == CrashRule::Torn && survivors.whole < pending) {

@@ -62,8 +62,9 @@ class NodeDisk {
     [[nodiscard]] virtual bool seal() { return true; }
 
     struct Crash {
-        uint64_t ordinal = 0;  // among the crashes of this server
-        bool sealing = false;  // a seal is under way before all queued writes
+        uint64_t ordinal = 0;                  // among the crashes of this server
+        bool sealing = false;                  // a seal is under way before all queued writes
+        std::optional<CrashCause> cause = {};  // nothing: it is drawn
     };
     virtual void crash(const Crash& crash) = 0;
     // Replaces the disk by an empty one. Requires that the server is down.

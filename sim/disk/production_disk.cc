@@ -96,10 +96,10 @@ void ProductionDisk::crash(const Crash& crash) {
         const uint64_t bits = draw(ChanceKind::CrashSurvivors, crash.ordinal);
         drawn.whole = below(bits, contents_.pending() + 1);
         drawn.sealing = crash.sealing;
-        // A server that stops because of an error usually keeps its power.
-        drawn.process_only = below(draw(ChanceKind::ProcessOnly, crash.ordinal), 3) <
-                             (host_.commit_failed() ? 2U : 1U);
     }
+    const CrashCause cause = crash.cause.value_or(drawn_crash_cause(
+        quality_.on_crash, draw(ChanceKind::ProcessOnly, crash.ordinal), host_.commit_failed()));
+    drawn.process_only = cause == CrashCause::Kill;
     if (quality_.on_crash == CrashRule::Torn) {
         draw_interruption(draw(ChanceKind::SqliteCrash, crash.ordinal), drawn);
     }

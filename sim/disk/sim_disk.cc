@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <set>
+
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "sim/disk/damage_ledger.h"
@@ -37,6 +39,28 @@ void fill_with_noise(FileContent& content, const SimDisk::Range& range, uint64_t
     }
     content.write(range.offset, bytes);
 }
+
+// What the changes that a crash has lost forbid for the later changes of their file. Linux stores a
+// sector from one page of its cache, and its journal stores the sizes of a file in their order.
+class LostChanges {
+ public:
+    void lose_sector(uint64_t offset) { sectors_.insert(offset / SimDisk::kSectorBytes); }
+    void lose_size(uint64_t size, uint64_t durable_size) {
+        const uint64_t end =
+            size < durable_size ? size - size % SimDisk::kSectorBytes : durable_size;
+        end_ = std::min(end_, end);
+    }
+    bool allows_size() const { return end_ == UINT64_MAX; }
+    // Returns how many bytes of a write to one sector may survive.
+    uint64_t allowed_of(const SimDisk::Range& part) const {
+        if (part.offset >= end_ || sectors_.contains(part.offset / SimDisk::kSectorBytes)) return 0;
+        return std::min<uint64_t>(part.size, end_ - part.offset);
+    }
+
+ private:
+    std::set<uint64_t> sectors_;
+    uint64_t end_ = UINT64_MAX;  // a lost size has given the file other blocks from here on
+};
 
 SimDisk::Image without_holes(const SimDisk::Contents& contents) {
     SimDisk::Image image;
@@ -218,23 +242,29 @@ SimDisk::Sector SimDisk::sector_to_destroy(const std::map<std::string, FileRef>&
 // Each change is drawn separately, because a disk may write them in any order, and some only
 // partly.
 void SimDisk::write_some(File& file) {
+    LostChanges lost;
     for (std::size_t i = 0; i < file.changes.size(); ++i) {
         const File::Change& change = file.changes[i];
         if (hazards_.garbage && !change.cut) {
             grow_with_garbage(file, change.offset + change.bytes.size());
         }
-        const uint64_t fate = below(draw(Decision::Write), 3);
-        if (fate == 0) continue;
-        if (fate == 1 || change.cut) {
-            carry_out(file, i, draw(Decision::Misplace));
+        const uint64_t fate = below(draw(Decision::Write), 3);  // none, all, or some sectors
+        if (change.cut || (!file.keeps_order && fate < 2)) {
+            if (fate != 0 && lost.allows_size()) {
+                carry_out(file, i, draw(Decision::Misplace));
+            } else if (file.keeps_order) {
+                lost.lose_size(change.offset, file.durable.size());
+            }
             continue;
         }
         for (std::size_t at = 0; at < change.bytes.size();) {
             const uint64_t offset = change.offset + at;
             const std::size_t size = std::min<std::size_t>(change.bytes.size() - at,
                                                            kSectorBytes - offset % kSectorBytes);
-            const bool kept = (draw(Decision::Sector) & 1) != 0;
-            if (kept) file.durable.write(offset, change.bytes.substr(at, size));
+            const bool kept = fate == 2 ? (draw(Decision::Sector) & 1) != 0 : fate == 1;
+            const uint64_t allowed = kept ? lost.allowed_of({offset, size}) : 0;
+            if (allowed > 0) file.durable.write(offset, change.bytes.substr(at, allowed));
+            if (allowed == 0 && file.keeps_order) lost.lose_sector(offset);
             at += size;
         }
     }

@@ -27,6 +27,9 @@ class SimDisk::File {
     FileContent seen;
     FileContent durable;
     std::vector<Change> changes;
+    // As on Linux, a crash keeps the first few changes of each sector, and of the size. Otherwise
+    // each change survives by itself, which Wavetank's own storage must withstand.
+    bool keeps_order = false;
 };
 
 }  // namespace wavetank

@@ -137,15 +137,15 @@ void Inputs::on_step(uint64_t event, const Observation& now) {
 
 void Inputs::on_library_step(uint64_t event, const LibraryStep& now) {
     const bool shows_last = now.entry && now.last_index >= now.first_index;
-    const ShownState state{now.role,
-                           now.current_term,
-                           now.vote,
-                           now.last_index,
-                           shows_last ? now.entry(now.last_index).term : Term(),
-                           now.commit_index,
-                           Configuration::of_voters(now.voters),
-                           now.only_applied,
-                           now.last_applied};
+    ShownState state{now.role,
+                     now.current_term,
+                     now.vote,
+                     now.last_index,
+                     shows_last ? now.entry(now.last_index).term : Term(),
+                     now.commit_index,
+                     Configuration::of_voters(now.voters),
+                     now.only_applied,
+                     now.last_applied};
     present(event, now.server);
     // A store that shows no term shows nothing at all.
     if (!now.current_term && !states_.contains(now.server)) return;
@@ -153,6 +153,9 @@ void Inputs::on_library_step(uint64_t event, const LibraryStep& now) {
     if (before == states_.end()) {
         add_result(event, now.server, "is " + words_of_role(state));
     } else {
+        // A library with threads does not show its log in each step.
+        if (!now.entry && state.last == before->second.last)
+            state.last_term = before->second.last_term;
         for (std::string& change : changes_between(before->second, state))
             add_result(event, now.server, std::move(change));
     }

@@ -244,7 +244,7 @@ void Moments::on_library_step(const LibraryStep& now) {
     course_.inputs.on_library_step(event_, now);
     course_.messages.on_term(event_, now.server, term);
     if (now.entry) follow_log(now, seen);
-    seen.restarts = false;
+    if (now.entry || seen.log.empty()) seen.restarts = false;
     seen.of_library = true;
     if (seen.role == Role::Leader && (now.role != Role::Leader || now.wins)) {
         add({.kind = Moment::Kind::Deposed, .server = now.server, .term = seen.term});

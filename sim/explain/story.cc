@@ -199,6 +199,20 @@ void tell_usual_story(Teller& teller, const Finding& finding) {
     }
 }
 
+// An executable shows little else than its log. Each server of the story gets its last line.
+std::vector<Fact> with_last_log_lines(std::vector<Fact> rows, const Course& course) {
+    for (const auto& [server, line] : course.last_logged) {
+        const auto names = [server = server](const Fact& row) {
+            return std::ranges::count(row.subject.servers, server) > 0;
+        };
+        const auto is_it = [&line = line](const Fact& row) { return row.what == line.what; };
+        if (std::ranges::none_of(rows, names) || std::ranges::any_of(rows, is_it)) continue;
+        const auto is_later = [&line = line](const Fact& row) { return row.event > line.event; };
+        rows.insert(std::ranges::find_if(rows, is_later), line);
+    }
+    return rows;
+}
+
 }  // namespace
 
 std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bool of_application) {
@@ -244,7 +258,9 @@ std::vector<Fact> story_of(const Setup& setup, uint64_t seed, const Finding& fin
     unjudged.oracles = false;
     Simulation simulation(unjudged, seed, {.trace = &moments, .observer = &moments});
     simulation.run_until(finding.event);
-    return rows_of(steps_of(moments.all(), &finding, runs_application(setup)));
+    const std::vector<Fact> rows =
+        rows_of(steps_of(moments.all(), &finding, runs_application(setup)));
+    return setup.system.is_executable() ? with_last_log_lines(rows, moments.all()) : rows;
 }
 
 }  // namespace wavetank

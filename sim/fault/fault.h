@@ -55,8 +55,9 @@ struct Crash {
     Target target;
     CrashMoment moment = CrashMoment::Now;
     std::optional<Duration> restart_after;  // none: until a Restart or the end of the faults
+    std::optional<CrashCause> cause = {};
 };
-WAVETANK_FIELDS(Crash, target, moment, restart_after);
+WAVETANK_FIELDS(Crash, target, moment, restart_after, cause);
 struct Restart {
     Target target;                          // those that are down
     std::optional<SessionLimits> sessions;  // new limits, which they set when they lead

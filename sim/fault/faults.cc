@@ -186,6 +186,7 @@ void Faults::carry_out(const Crash& crash) {
     }
     Ongoing crashes;
     for (const uint32_t position : targets) {
+        if (world_.node(position).running()) world_.node(position).set_crash_cause(crash.cause);
         crashes.push_back(ongoing_.crash(position, crash.moment));
     }
     if (none(crashes)) report(crash.target, "none of these servers runs");

@@ -89,12 +89,17 @@ const NemesisFault* Nemesis::fault_for(uint64_t bits) const {
 
 std::function<void()> Nemesis::begin(const NemesisFault& fault) {
     needed_.reset();
+    const uint64_t before = faults_.ongoing().last_number();
     std::function<void()> end =
         fault.disk_change ? begin_disk_fault(*fault.disk_change) : begin(fault.kind);
     // These strike only when their time is over.
     const bool is_later =
         fault.kind == NemesisKind::SwapDisk || fault.kind == NemesisKind::RollBackDisk;
-    if (end && !is_later) entry_of(fault.kind).meet();
+    // A fault of links or processes that has found none has no effect.
+    const bool is_idle = fault.kind >= NemesisKind::Pause &&
+                         fault.kind <= NemesisKind::LossyNetwork &&
+                         faults_.ongoing().last_number() == before;
+    if (end && !is_later && !is_idle) entry_of(fault.kind).meet();
     return end;
 }
 

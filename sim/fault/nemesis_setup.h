@@ -16,6 +16,9 @@ namespace wavetank {
 struct NemesisSetup {
     Latency interval{.kind = LatencyKind::Exponential, .base = {}, .spread = seconds(1)};
     Latency duration{.kind = LatencyKind::Exponential, .base = {}, .spread = seconds(1)};
+    // The first pause, and the duration of the run, begin with the first answer to a client, or
+    // after this time.
+    Duration wait_for_answer = {};
     uint32_t crash = 0;  // one server, at any event
     uint32_t crash_leader = 0;
     uint32_t crash_several = 0;  // a random number of servers, possibly all, at the same time

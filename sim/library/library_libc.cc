@@ -12,11 +12,13 @@
 #include <ctime>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "core/base/hash.h"
 #include "sim/library/machine_calls.h"
 #include "sim/loader/dependencies.h"
 #include "sim/loader/relocations.h"
+#include "sim/threads/linux_calls.h"
 
 namespace wavetank {
 namespace {
@@ -24,9 +26,20 @@ namespace {
 wt_host* running = nullptr;
 uint64_t chance_of_loading = 0;
 
+// So two readings differ, and a loop that waits for the clock ends.
+constexpr Duration kTimeOfReading = nanoseconds(20);
+
 // Without a running server, the library is being loaded or unloaded.
 int64_t now() {
-    return running == nullptr ? kLibraryClockMin.nanos : running->now(running);
+    if (running == nullptr) return kLibraryClockMin.nanos;
+    const int64_t nanos = running->now(running);
+    if (LinuxProcess::running != nullptr) LinuxProcess::running->spend(kTimeOfReading);
+    return nanos;
+}
+// The processor has 1 GHz. This runs in a signal handler, so it must not change to another thread.
+uint64_t cycles() {
+    LinuxProcess::running->spend(kTimeOfReading);
+    return static_cast<uint64_t>(LinuxProcess::running->port.spend({}).nanos);
 }
 uint64_t draw() {
     return running == nullptr ? mix(++chance_of_loading, 1) : running->random(running);
@@ -35,7 +48,9 @@ uint64_t draw() {
 constexpr int64_t kSecond = 1'000'000'000;
 
 int64_t wall() {
-    return now() + kLibraryWallAhead.nanos;
+    const int64_t steady = now();
+    LinuxProcess* process = LinuxProcess::running;
+    return steady + (process == nullptr ? kLibraryWallAhead : process->port.wall_ahead()).nanos;
 }
 int clock_of_host(clockid_t clock, timespec* out) {
     const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
@@ -117,16 +132,16 @@ uintptr_t replacement_of(std::string_view name, bool only_clocks) {
     return only_clocks ? 0 : machine_replacement(name);
 }
 
-void redirect(void* handle, bool only_clocks) {
+void redirect(void* handle, uintptr_t (*replacement)(std::string_view)) {
     for_each_relocation(handle, [&](const Relocation& entry) {
-        const uintptr_t function = entry.is_import ? replacement_of(entry.name, only_clocks) : 0;
+        const uintptr_t function = entry.is_import ? replacement(entry.name) : 0;
         if (function != 0) overwrite(entry.place, function);
     });
 }
 
 }  // namespace
 
-void redirect_libc(void* handle) {
+void redirect_libc(void* handle, uintptr_t (*replacement)(std::string_view)) {
     static const std::vector<void*> kOfProgram = loaded_with(::dlopen(nullptr, RTLD_NOW));
     const auto is_own = [](void* library) {
         return std::ranges::count(kOfProgram, library) == 0 &&
@@ -134,7 +149,7 @@ void redirect_libc(void* handle) {
     };
     for (void* library : loaded_with(handle)) {
         if (!is_own(library)) continue;
-        redirect(library, false);
+        redirect(library, replacement);
         for_each_relocation(library, [&](const Relocation& entry) {
             const bool is_address = entry.type == R_X86_64_JUMP_SLOT ||
                                     entry.type == R_X86_64_GLOB_DAT || entry.type == R_X86_64_64;
@@ -156,7 +171,8 @@ uintptr_t libc_replacement(std::string_view name) {
 }
 
 void redirect_own_clocks() {
-    redirect(::dlopen(nullptr, RTLD_NOW), true);
+    redirect(::dlopen(nullptr, RTLD_NOW),
+             [](std::string_view name) { return replacement_of(name, true); });
     // clang links its sanitizers into the program, with their own versions of these.
     for (const std::string name : {"time", "clock_gettime", "gettimeofday", "timespec_get"}) {
         void* wrapper = ::dlsym(RTLD_DEFAULT, ("__interceptor_" + name).c_str());
@@ -180,11 +196,18 @@ void fill_at_random(void* out, std::size_t size) {
     }
 }
 
-InsideServer::InsideServer(wt_host* host) {
-    running = host;
+InsideServer::InsideServer(wt_host* host, const Machine& machine)
+    : host_before_(std::exchange(running, host)),
+      process_before_(LinuxProcess::running),
+      adapter_call_(machine.adapter_function),
+      cycles_(machine.traps_cycles ? cycles : nullptr),
+      trap_(machine.traps) {
+    if (machine.process != nullptr) LinuxProcess::running = machine.process;
 }
+
 InsideServer::~InsideServer() {
-    running = nullptr;
+    running = host_before_;
+    LinuxProcess::running = process_before_;
 }
 
 }  // namespace wavetank

@@ -8,8 +8,13 @@
 
 #include "core/base/time.h"
 #include "core/system/wavetank_system.h"
+#include "sim/loader/adapter_call.h"
+#include "sim/loader/cycle_counter_trap.h"
+#include "sim/loader/system_call_trap.h"
 
 namespace wavetank {
+
+struct LinuxProcess;
 
 // No real host has a negative clock. So a library's clock is that of its node plus the first value,
 // and never below the second one. In milliseconds, both fit into 31 bits.
@@ -21,8 +26,8 @@ constexpr Duration kLibraryWallAhead = seconds(1'700'000'000) - kLibraryClockSta
 // Redirects the calls of a library that was loaded with this handle (dlopen), and of all that it
 // needs. Libraries that this program needs itself stay as they are; but calls of std::chrono and
 // std::random_device are redirected where they are made. Its own functions come before those of the
-// program.
-void redirect_libc(void* handle);
+// program. `replacement` is libc_replacement, or has more.
+void redirect_libc(void* handle, uintptr_t (*replacement)(std::string_view name));
 // The address of the function that takes the place of this one; zero if none does.
 uintptr_t libc_replacement(std::string_view name);
 // Redirects this program's own calls, but only for clocks. There is no way back.
@@ -39,10 +44,25 @@ void fill_at_random(void* out, std::size_t size);
 // While this exists, the code of this host's server runs.
 class InsideServer {
  public:
-    explicit InsideServer(wt_host* host);
+    struct Machine {
+        LinuxProcess* process = nullptr;  // null: its system calls are not ours to simulate
+        bool traps = false;
+        bool traps_cycles = false;               // requires `process`
+        const char* adapter_function = nullptr;  // see AdapterCall
+    };
+    // Without a host, the library is being loaded or unloaded.
+    InsideServer(wt_host* host, const Machine& machine);
+    explicit InsideServer(wt_host* host) : InsideServer(host, {}) {}
     ~InsideServer();
     InsideServer(const InsideServer&) = delete;
     InsideServer& operator=(const InsideServer&) = delete;
+
+ private:
+    wt_host* const host_before_;
+    LinuxProcess* const process_before_;
+    const AdapterCall adapter_call_;
+    const CycleCounterTrap cycles_;
+    const SystemCallTrap trap_;
 };
 
 }  // namespace wavetank

@@ -1,55 +1,96 @@
 #include "sim/library/library_linux.h"
 
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "core/base/text.h"
 #include "sim/library/library_server.h"
 #include "sim/library/threaded_library.h"
+#include "sim/loader/system_call_trap.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
 
 static_assert(WT_CALL_WAITS == kCallWaits && WT_CALL_NOT_SIMULATED == kCallNotSimulated);
 
-LinuxPort& LibraryLinux::start(std::optional<uint64_t> damage) {
-    if (damage) files_.damage(*damage);
-    start_ = {};
-    port_.calls = &calls_.emplace(*this, files_, directory_);
-    port_.may_stop = [this](bool exits) {
-        const bool has_started =
-            server_.running() && server_.library_->has_started(server_.server_);
-        return server_.disk_has_failed_ ||
-               (exits && has_started && server_.library_->stops_on_purpose());
-    };
-    return port_;
+namespace {
+
+// It is followed by kTcpMessage, or else by this byte.
+constexpr std::string_view kMarkOfLinux = "\xf7T";
+constexpr char kOfAdapter = 0;
+static_assert(kOfAdapter != kTcpMessage);
+
+}  // namespace
+
+void print_for_server(std::string_view text, bool is_error) {
+    for (ssize_t count = 0; count >= 0 && !text.empty();
+         text.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(count, 0)))) {
+        count = ::write(is_error ? STDERR_FILENO : STDOUT_FILENO, text.data(), text.size());
+    }
 }
 
-std::vector<std::string> LibraryLinux::crash() {
-    port_.calls = nullptr;
+LibraryMessage LibraryMessage::of(std::string_view on_network) {
+    if (!on_network.starts_with(kMarkOfLinux)) return {false, on_network};
+    on_network.remove_prefix(kMarkOfLinux.size());
+    const bool is_tcp = on_network.starts_with(kTcpMessage);
+    return {is_tcp, on_network.substr(is_tcp ? 0 : 1)};
+}
+
+std::string LibraryMessage::on_network() const {
+    if (!is_tcp && !bytes.starts_with(kMarkOfLinux)) return std::string(bytes);
+    return std::string(kMarkOfLinux).append(is_tcp ? 0 : 1, kOfAdapter).append(bytes);
+}
+
+void LibraryLinux::start(std::optional<uint64_t> damage) {
+    if (damage) files_.damage(*damage);
+    start_ = {};
+    start_.is_of_kit = server_.library_->passes_system_calls();
+    process_.emplace(files_.options().server, *this);
+    is_up_ = true;
+}
+
+SimLinux& LibraryLinux::calls() {
+    return calls_ ? *calls_ : calls_.emplace(*this, files_, directory_);
+}
+
+std::vector<Tcp::Message> LibraryLinux::last_messages() {
+    return calls_ ? calls_->end_process() : std::vector<Tcp::Message>();
+}
+
+void LibraryLinux::end_start() {
+    if (!std::exchange(is_up_, false)) return;
+    process().drop_streams(server_.library_->has_threads());
     calls_.reset();
-    return files_.crash(server_.on_crash_);
+}
+
+std::vector<std::string> LibraryLinux::crash(CrashCause cause) {
+    end_start();
+    if (cause == CrashCause::PowerCut) return files_.crash(server_.on_crash_);
+    files_.end_process();
+    return {};
 }
 
 void LibraryLinux::receive(uint32_t from, std::string_view message) {
-    server_.has_received_ = calls_->receive(from, message);
+    server_.has_received_ = calls().receive(from, message);
     go_on();
 }
 
-void LibraryLinux::on_synced(bool fails) {
+void LibraryLinux::on_synced(uint64_t sync, bool fails) {
     count_ended_sync(fails);
-    calls_->on_synced(fails, server_.on_crash_);
+    calls().on_synced(sync, fails);
     go_on();
 }
 
+// Also after a step of the wall clock, which moves the timers of threads.
 void LibraryLinux::on_time() {
     start_.timer = Instant::never();
-    calls_->on_time();
+    if (calls_) calls_->on_time();
     go_on();
 }
 
 // A call that is woken meanwhile goes on in a later event.
 void LibraryLinux::go_on() {
-    if (!is_of_kit_) return threaded_server_of(server_.server_).run();
+    if (server_.library_->has_threads()) return threaded_server_of(server_.server_).run();
     std::vector<uint64_t> tokens;
     for (KitCall& each : start_.waiting) {
         if (std::exchange(each.is_woken, false)) tokens.push_back(each.token);
@@ -61,7 +102,7 @@ void LibraryLinux::go_on() {
 
 void LibraryLinux::end_event() {
     start_.is_in_event = false;
-    if (server_.has_ended_) return;
+    if (server_.has_ended_ || !calls_) return;
     start_.traffic = calls_->end_event();
     // A timer that is no longer needed may fire. That is cheaper than moving it each time.
     Instant next = calls_->next_timer();
@@ -82,16 +123,68 @@ bool LibraryLinux::has_promised(bool has_new_term_or_vote) {
     const Tcp::Traffic& traffic = start_.traffic;
     const bool answers = has_new_term_or_vote && traffic.replies && !traffic.got_answer;
     return (answers || (has_synced && traffic.sends)) &&
-           !threaded_server_of(server_.server_).is_busy();
+           !(server_.library_->has_threads() && threaded_server_of(server_.server_).is_busy());
 }
 
 bool LibraryLinux::has_synced_since_change(bool has_new_term_or_vote) {
     const uint64_t begun = std::exchange(start_.begun_before_event, start_.syncs_begun);
     if (has_new_term_or_vote) start_.begun_before_change = begun;
     // With an alarm that is due at once, a kit continues the work of this event in the next one.
-    const bool continues = is_of_kit_ && server_.alarm_ && *server_.alarm_ <= server_.now();
+    const bool continues = is_of_kit() && server_.alarm_ && *server_.alarm_ <= server_.now();
     return std::exchange(start_.has_ended_sync, start_.has_ended_sync && continues) &&
            start_.syncs_ended > start_.begun_before_change;
+}
+
+long LibraryLinux::attempt(SystemCall& call, bool blocks) {
+    start_.blocks = blocks;
+    const long result = calls().call(call);
+    if (result != kCallWaits || call.sync == 0 || !blocks) return result;
+    return start_.has_failed_sync ? -EIO : call.done;
+}
+
+// False for the functions that only show the state. How often they are called must not change the
+// run.
+bool LibraryLinux::runs_server() const {
+    if (!start_.is_in_event) return false;
+    return ThreadedProcess::running == nullptr || scheduler().in_thread();
+}
+
+// --- The library's own code ---
+
+// Without threads, code goes on after wt_stop, and in wavetank_destroy.
+long LibraryLinux::call(SystemCall& call) {
+    if (is_up_ && !server_.has_ended_) return attempt(call, !server_.library_->has_threads());
+    if (call.number == SYS_munmap && !is_up_)
+        return SystemCallTrap::pass(call.number, call.arguments);
+    if (call.number != SYS_write || static_cast<uint32_t>(call.integer(0)) > STDERR_FILENO)
+        return call.number == SYS_close ? 0 : -EIO;
+    print({call.pointer(1), call.size(2)}, call.integer(0) == STDERR_FILENO);
+    return call.arguments[2];
+}
+
+Instant LibraryLinux::spend(Duration span) {
+    if (!runs_server() || server_.has_ended_) return now();
+    return server_.busy_until_ = now() + span;
+}
+
+// The functions of wt_host return their errors, and ask for wt_stop.
+bool LibraryLinux::may_stop(bool exits) {
+    if (!runs_server()) return false;
+    const SystemLibrary& library = *server_.library_;
+    if (server_.disk_has_failed_ && (start_.uses_files || library.has_threads())) return true;
+    return exits && server_.running() && library.has_started(server_.server_) &&
+           library.stops_on_purpose();
+}
+
+void LibraryLinux::stop() {
+    if (server_.library_->has_threads()) return wt_stop(&server_.host_);
+    SystemCallTrap::end();
+    server_.end_here();
+    server_.fork_at_stop_.leave();
+}
+
+bool LibraryLinux::ignores_sigpipe() {
+    return server_.library_->has_rust();
 }
 
 // --- A kit ---
@@ -109,9 +202,7 @@ long LibraryLinux::call_of_kit(wt_system_call& asked) {
     call.number = asked.number;
     std::ranges::copy(asked.arguments, call.arguments.begin());
     start_.asked = asked;
-    long result = calls_->call(call);
-    if (result == kCallWaits && call.sync != 0 && asked.blocks != 0)
-        result = start_.has_failed_sync ? -EIO : call.done;
+    const long result = attempt(call, asked.blocks != 0);
     own->is_woken = false;
     if (result == kCallWaits) return result;
     if (result == kCallNotSimulated) asked.deed = (start_.deed = call.deed).c_str();
@@ -131,9 +222,9 @@ bool LibraryLinux::has_kit_promised(const wt_state& now) {
            (has_synced && traffic.sends_as_callee);
 }
 
-void LibraryLinux::on_sync_begun(bool blocks) {
+void LibraryLinux::on_sync_begun(bool blocks, bool is_of_linux) {
     if (blocks) return files_.begin_pause();
-    ++start_.syncs_begun;
+    if (is_of_linux || is_of_kit()) ++start_.syncs_begun;
 }
 
 void LibraryLinux::count_ended_sync(bool fails) {
@@ -141,20 +232,26 @@ void LibraryLinux::count_ended_sync(bool fails) {
     start_.has_ended_sync = !fails;
 }
 
-void LibraryLinux::end_blocking_sync(bool is_of_linux, bool fails) {
-    if (is_of_linux) files_.end_sync(fails, server_.on_crash_);
-    files_.end_pause();
+uint64_t LibraryLinux::end_sync(bool blocks, bool fails) {
+    const uint64_t sync = files_.end_sync(fails, server_.on_crash_);
+    if (blocks) files_.end_pause();
+    return sync;
 }
 
 // --- LinuxHost ---
 
 Instant LibraryLinux::now_for_files() {
-    return is_of_kit_ ? Instant{start_.asked.wall} - files_.options().wall_ahead : now();
+    if (start_.asked.wall == 0) return LinuxHost::now_for_files();
+    return Instant{start_.asked.wall} - files_.options().wall_ahead;
 }
 
 Instant LibraryLinux::now() {
-    return port_.calls == nullptr ? server_.last_clock_ + server_.clock_ahead_
-                                  : Instant{server_.now()};
+    return is_up_ ? Instant{server_.now()} : server_.last_clock_ + server_.clock_ahead_;
+}
+
+Duration LibraryLinux::wall_step() {
+    now();  // it notices a step
+    return server_.wall_step_;
 }
 
 uint64_t LibraryLinux::draw() {
@@ -162,13 +259,15 @@ uint64_t LibraryLinux::draw() {
 }
 
 void LibraryLinux::send(uint32_t server, std::string_view message) {
-    if (port_.calls == nullptr || server_.has_ended_) return;
-    server_.acts_.emplace_back(LibraryServer::SendMessage{ServerId(server), std::string(message)});
+    if (!is_up_ || server_.has_ended_) return;
+    if (Observer* observer = server_.world_.observer()) observer->on_library_socket();
+    server_.acts_.emplace_back(
+        LibraryServer::SendMessage{ServerId(server), LibraryMessage{true, message}.on_network()});
 }
 
 void LibraryLinux::wake(const void* object) {
-    if (port_.wake) port_.wake(object);
-    if (port_.calls == nullptr) return;
+    if (wake_threads) wake_threads(object);
+    if (!is_up_) return;
     for (KitCall& each : start_.waiting) {
         if (each.call.awaited != object) continue;
         each.is_woken = true;
@@ -179,22 +278,15 @@ void LibraryLinux::wake(const void* object) {
 // The runner shows what a run has printed. Complaints about a disk fault are expected, so they go
 // to the trace instead.
 void LibraryLinux::print(std::string_view text, bool is_error) {
-    if (server_.disk_has_failed_) {
-        for (const std::string_view line : lines_of(text))
-            wt_log(&server_.host_, std::string(line).c_str());
-        return;
-    }
-    for (ssize_t count = 0; count >= 0 && !text.empty();
-         text.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(count, 0)))) {
-        count = ::write(is_error ? STDERR_FILENO : STDOUT_FILENO, text.data(), text.size());
-    }
+    if (!server_.disk_has_failed_ || !(start_.uses_files || server_.library_->has_threads()))
+        return print_for_server(text, is_error);
+    for (const std::string_view line : lines_of(text))
+        wt_log(&server_.host_, std::string(line).c_str());
 }
 
-// How often the state is looked at must not change the run, so the disk never fails then.
 int LibraryLinux::disk_error(DiskAccess access, uint64_t bytes) {
-    const bool runs = is_of_kit_ ? start_.is_in_event
-                                 : ThreadedProcess::running != nullptr && scheduler().in_thread();
-    if (!runs) return 0;
+    if (serves_host_ || !runs_server()) return 0;
+    start_.uses_files = true;
     if (access == DiskAccess::Read)
         return server_.fails(server_.errors_.read_fails(), DiskError::Read) ? EIO : 0;
     const bool may_fail = access == DiskAccess::Growth || !is_disk_full();
@@ -210,7 +302,10 @@ bool LibraryLinux::is_disk_full() {
 }
 
 void LibraryLinux::begin_sync() {
-    const auto token = start_.asked.blocks != 0 ? std::nullopt : std::optional<uint64_t>(0);
+    if (serves_host_) return;
+    start_.uses_files = true;
+    if (Observer* observer = server_.world_.observer()) observer->on_library_file_sync();
+    const auto token = start_.blocks ? std::nullopt : std::optional<uint64_t>(0);
     start_.has_failed_sync = server_.sync(token, /*is_of_linux=*/true) != 0;
 }
 

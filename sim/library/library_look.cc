@@ -6,6 +6,7 @@
 
 #include "core/base/hash.h"
 #include "sim/library/library_server.h"
+#include "sim/library/threaded_library.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -19,18 +20,35 @@ std::vector<ServerId> servers_in(uint64_t bits) {
     return servers;
 }
 
+// An exception ends the process here, while the caller's AdapterCall exists.
+template <class Function, class... Arguments>
+auto ask_adapter(const Function& function, Arguments... arguments) noexcept {
+    return function(arguments...);
+}
+
+bool is_locked(const SystemLibrary& library, void* server) {
+    return library.has_threads() && threaded_server_of(server).is_locked();
+}
+
 }  // namespace
 
+// The server may hold entries that it does not show.
+void LibraryServer::hide() {
+    if (world_.observer() != nullptr) world_.observer()->on_library_hidden(node_.id());
+}
+
 void LibraryServer::look() {
-    if (!library_->has_started(server_)) return;
+    if (!library_->has_started(server_)) return hide();
     const wt_state before = seen_;
     wt_state now{};
     {
-        const InsideServer inside(&host_);
-        library_->look(server_, &now);
+        const InsideServer scope = inside("wavetank_look");
+        ask_adapter(library_->look, server_, &now);
     }
-    if (has_kit_linux()) has_sent_ |= linux_->has_kit_promised(now);
-    if (now.role == WT_NOT_KNOWN_YET) return;
+    if (linux_.is_of_kit() && library_->claims_durability == nullptr)
+        has_sent_ |= linux_.has_kit_promised(now);
+    if (now.role == WT_NOT_KNOWN_YET) return hide();
+    losses_.clear();
     const bool is_half_changed = (now.role & WT_HALF_CHANGED) != 0;
     const uint32_t role = now.role & ~uint32_t{WT_HALF_CHANGED};
     is_witness_ = role == WT_WITNESS;
@@ -41,22 +59,19 @@ void LibraryServer::look() {
     for (auto& [number, held] : held_) held.before = held.before.value_or(now);
     // The goroutine that would save its term may be held up, while another one sends old news.
     if (!held_.empty()) has_sent_ = false;
-    if (is_half_changed) {
-        if (world_.observer() != nullptr) world_.observer()->on_library_hidden(node_.id());
-        return;
-    }
+    if (is_half_changed) return hide();
     seen_ = now;
-    if (linux_ && !has_kit_linux())
-        has_sent_ |= linux_->has_promised(now.term != before.term || now.vote != before.vote);
+    if (!linux_.is_of_kit())
+        has_sent_ |= linux_.has_promised(now.term != before.term || now.vote != before.vote);
     if (seen_.first == 0) seen_.first = 1;
     const bool new_term = before.role == WT_LEADER && seen_.term != before.term;
     leaves_its_term_ =
         (leaves_its_term_ || new_term) && seen_.role == WT_LEADER && !syncing_.empty();
     if (leaves_its_term_) seen_.role = WT_FOLLOWER;
     const uint64_t learners = learners_;
-    if (can_.learners) {
-        const InsideServer inside(&host_);
-        learners_ = library_->learners(server_);
+    if (can_.learners && !is_locked(*library_, server_)) {
+        const InsideServer scope = inside("wavetank_learners");
+        learners_ = ask_adapter(library_->learners, server_);
     }
     if (before.voters != seen_.voters || learners != learners_) look_at_members();
     const bool is_behind = library_->is_behind(server_);
@@ -64,6 +79,8 @@ void LibraryServer::look() {
         world_.member_history().on_answer(answered_changes_.back());
     }
     show(before, is_behind);
+    // The thread that copies the state for the adapter may be the one that is held up.
+    if (!held_.empty() || library_->is_held_up(server_) || is_locked(*library_, server_)) hide();
 }
 
 // The server waits for its disk, but has sent a message before. If this was an acknowledgement, a
@@ -72,8 +89,8 @@ void LibraryServer::look_at_log() {
     const wt_state before = seen_;
     wt_state now{};
     {
-        const InsideServer inside(&host_);
-        library_->look(server_, &now);
+        const InsideServer scope = inside("wavetank_look");
+        ask_adapter(library_->look, server_, &now);
     }
     if (now.role == WT_NOT_KNOWN_YET) return;
     seen_.first = std::max<uint64_t>(now.first, 1);
@@ -112,7 +129,16 @@ void LibraryServer::show(const wt_state& before, bool is_behind) {
                      .disk_has_failed = disk_has_failed_,
                      .has_received = has_received_,
                      .is_behind = is_behind};
-    if (can_.shows_log) {
+    if (library_->claims_durability != nullptr) {
+        step.speaks = true;
+        step.is_known =
+            library_->claims_durability(server_) && syncing_.empty() && unsynced_bytes_ == 0;
+    }
+    if (is_locked(*library_, server_)) {
+        // The next step that shows the log makes up for this one.
+        has_written_ = step.has_written || seen_.last != before.last;
+    } else if (can_.shows_log) {
+        step.entry_bytes = &entry_bytes_;
         step.entry = [this](LogIndex index) { return entry_at(index); };
         if (can_.replaces_leaders && (step.has_written || seen_.last != before.last))
             last_term_ = seen_.last < seen_.first ? Term() : entry_at(step.last_index).term;
@@ -128,11 +154,11 @@ void LibraryServer::show(const wt_state& before, bool is_behind) {
 }
 
 LibraryEntry LibraryServer::entry_at(LogIndex index) {
-    const InsideServer inside(&host_);
+    const InsideServer scope = inside("wavetank_entry");
     wt_entry entry{};
-    library_->entry(server_, index.value(), &entry);
-    const std::string_view data(static_cast<const char*>(entry.data.data), entry.data.size);
-    return {Term(entry.term), hash_bytes(data)};
+    ask_adapter(library_->entry, server_, index.value(), &entry);
+    entry_bytes_ = {static_cast<const char*>(entry.data.data), entry.data.size};
+    return {Term(entry.term), hash_bytes(entry_bytes_)};
 }
 
 // Faults can be aimed at these (sim/fault/nemesis_ambush.cc). A start is none of them.

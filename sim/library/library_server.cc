@@ -10,8 +10,10 @@
 #include "core/base/check.h"
 #include "core/base/text.h"
 #include "core/env/administration.h"
+#include "sim/disk/disk_quality.h"
 #include "sim/library/library_command.h"
 #include "sim/library/library_libc.h"
+#include "sim/loader/system_call_trap.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -30,7 +32,15 @@ wt_bytes bytes_of(const std::string& text) {
 
 }  // namespace
 
+// The host's own system calls are real: it may write a trace, and map memory.
+template <auto Function, class... Arguments>
+auto LibraryServer::without_trap(wt_host* host, Arguments... arguments) {
+    const SystemCallTrap trap(false);
+    return (static_cast<Host*>(host)->server->*Function)(arguments...);
+}
+
 LibraryServer::Host LibraryServer::make_host() {
+    using Self = LibraryServer;
     static const auto self = [](wt_host* host) -> LibraryServer& {
         return *static_cast<Host*>(host)->server;
     };
@@ -41,28 +51,24 @@ LibraryServer::Host LibraryServer::make_host() {
     host.random = [](wt_host* h) { return self(h).random(); };
     host.wake_at = [](wt_host* h, int64_t when) { self(h).wake_at(when); };
     host.send = [](wt_host* h, uint32_t to, wt_bytes message) {
-        self(h).send(to, view_of(message));
+        without_trap<&Self::send>(h, to, view_of(message));
     };
     host.write = [](wt_host* h, const char* file, uint64_t offset, wt_bytes data) {
-        return self(h).write(file, offset, view_of(data));
+        return without_trap<&Self::write>(h, file, offset, view_of(data));
     };
-    host.truncate = [](wt_host* h, const char* file, uint64_t size) {
-        return self(h).truncate(file, size);
-    };
-    host.read = [](wt_host* h, const char* file, uint64_t offset, void* to, std::size_t size) {
-        return self(h).read(file, offset, to, size);
-    };
-    host.sync = [](wt_host* h) { return self(h).sync(std::nullopt); };
-    host.sync_later = [](wt_host* h, uint64_t token) { self(h).sync(token); };
+    host.truncate = without_trap<&Self::truncate>;
+    host.read = without_trap<&Self::read>;
+    host.sync = [](wt_host* h) { return without_trap<&Self::sync_all>(h, std::nullopt); };
+    host.sync_later = [](wt_host* h, uint64_t token) { without_trap<&Self::sync_all>(h, token); };
     host.apply = [](wt_host* h, uint64_t index, wt_bytes command) {
-        return self(h).apply(LogIndex(index), view_of(command));
+        return without_trap<&Self::apply>(h, LogIndex(index), view_of(command));
     };
-    host.save = [](wt_host* h) { return self(h).save(); };
+    host.save = without_trap<&Self::save>;
     host.load = [](wt_host* h, uint64_t index, wt_bytes saved) {
-        self(h).load(LogIndex(index), view_of(saved));
+        without_trap<&Self::load>(h, LogIndex(index), view_of(saved));
     };
     host.reply = [](wt_host* h, uint64_t request, wt_bytes reply) {
-        self(h).reply(request, view_of(reply));
+        without_trap<&Self::reply>(h, request, view_of(reply));
     };
     host.refuse = [](wt_host* h, uint64_t request, uint32_t leader) {
         self(h).refuse(request, ServerId(leader));
@@ -70,22 +76,19 @@ LibraryServer::Host LibraryServer::make_host() {
     host.log = [](wt_host* h, const char* line) {
         World& world = self(h).world_;
         if (!world.tracing() || self(h).has_ended_) return;
+        const SystemCallTrap trap(false);
         World::TraceLine logged{TraceKind::Wake, ServerId(h->id), {}};
         logged.topic = TraceTopic::Log;
         world.trace(std::move(logged), without_colours(line));
     };
-    host.stop = [](wt_host* h) { self(h).stop(); };
-    host.rename = [](wt_host* h, const char* from, const char* to) {
-        return self(h).rename({from, to});
+    host.stop = without_trap<&Self::stop>;
+    host.rename = without_trap<&Self::rename>;
+    host.remove = [](wt_host* h, const char* file) {
+        return without_trap<&Self::rename>(h, file, nullptr);
     };
-    host.remove = [](wt_host* h, const char* file) { return self(h).rename({file, std::nullopt}); };
-    host.file_size = [](wt_host* h, const char* file) { return self(h).file_size(file); };
-    host.list_files = [](wt_host* h, wt_bytes* names) { return self(h).list_files(names); };
-    host.system_call = [](wt_host* h, wt_system_call* call) -> int64_t {
-        if (self(h).has_kit_linux()) return self(h).linux_->call_of_kit(*call);
-        call->deed = "uses sockets or files, which the library had not declared when it was loaded";
-        return WT_CALL_NOT_SIMULATED;
-    };
+    host.file_size = without_trap<&Self::file_size>;
+    host.list_files = without_trap<&Self::list_files>;
+    host.system_call = without_trap<&Self::system_call>;
     return host;
 }
 
@@ -105,8 +108,9 @@ LibraryServer::LibraryServer(World& world, Node& node, const Node::Setup& setup,
       first_members_(setup.initial.configuration),
       make_machine_(setup.machine),
       on_crash_(setup.disk.on_crash),
-      disk_(world.chance().draw(ChanceKind::LibraryDisk, setup.position, 0)),
-      host_(make_host()) {
+      host_(make_host()),
+      linux_(*this, cluster_->connections, options_of_linux(setup)),
+      folder_(linux_.first_working_folder()) {
     host_.server = this;
     host_.id = setup.options.id.value();
     const Configuration& of_cluster = world.committed_configuration().configuration;
@@ -116,41 +120,43 @@ LibraryServer::LibraryServer(World& world, Node& node, const Node::Setup& setup,
     host_.heartbeat_interval = setup.options.heartbeat_interval.nanos;
     host_.election_timeout_min = setup.options.election_timeout_min.nanos;
     host_.election_timeout_max = setup.options.election_timeout_max.nanos;
-    make_linux(setup);
 }
 
-void LibraryServer::make_linux(const Node::Setup& setup) {
+LinuxOptions LibraryServer::options_of_linux(const Node::Setup& setup) const {
     const SystemLibrary& first = *libraries_.first;
-    const bool is_of_kit = first.passes_system_calls();
-    if (!is_of_kit && !first.asks_for(WT_OWN_SOCKETS_AND_FILES)) return;
-    const bool is_exact = is_of_kit ? first.declares(WT_EXACT_FOLDER_SYNCS) &&
-                                          libraries_.later->declares(WT_EXACT_FOLDER_SYNCS)
-                                    : !first.asks_for(WT_SYNCS_COVER_ALL_NAMES);
-    linux_.emplace(
-        *this, cluster_->connections,
-        LinuxOptions{.server = host_.id,
-                     .seed = world_.chance().draw(ChanceKind::LibraryDisk, setup.position, 0),
-                     .wall_ahead = kLibraryWallAhead,
-                     .heartbeat_interval = setup.options.heartbeat_interval,
-                     .election_timeout_min = setup.options.election_timeout_min,
-                     .election_timeout_max = setup.options.election_timeout_max,
-                     .syncs_cover_all_names = !is_exact,
-                     .keeps_addresses = is_of_kit},
-        is_of_kit);
+    const SystemLibrary& later = *libraries_.later;
+    return {.server = setup.options.id.value(),
+            .seed = world_.chance().draw(ChanceKind::LibraryDisk, setup.position, 0),
+            .wall_ahead = kLibraryWallAhead,
+            .heartbeat_interval = setup.options.heartbeat_interval,
+            .election_timeout_min = setup.options.election_timeout_min,
+            .election_timeout_max = setup.options.election_timeout_max,
+            .syncs_cover_all_names = first.syncs_cover_all_names() || later.syncs_cover_all_names(),
+            .keeps_addresses = !first.has_threads() || !later.has_threads(),
+            .socket_buffer_bytes = setup.socket_buffer_bytes};
 }
 
 LibraryServer::~LibraryServer() {
+    linux_.end_start();
     if (running()) destroy();
-    linux_.reset();
+}
+
+InsideServer LibraryServer::inside(const char* adapter_function) {
+    // A server with threads turns the trap on by itself.
+    return InsideServer(&host_, {.process = library_->is_sealed() ? &linux_.process() : nullptr,
+                                 .traps = library_->is_sealed() && !library_->has_threads(),
+                                 .traps_cycles = library_->may_read_cycles(),
+                                 .adapter_function = adapter_function});
 }
 
 void LibraryServer::destroy() {
-    const InsideServer inside(&host_);
+    const InsideServer scope = inside();
     if (library_->destroy != nullptr && !was_left_) library_->destroy(server_);
     server_ = nullptr;
 }
 
 void LibraryServer::broken(const std::string& what) const {
+    SystemCallTrap::end();
     std::fprintf(stderr, "server %u breaks a rule of wavetank_system.h: it %s\n", host_.id,
                  what.c_str());
     std::abort();
@@ -189,8 +195,14 @@ bool LibraryServer::start(const Recovered&) {
     next_sync_ = disk_free_ = world_.now();
     alarm_.reset();
     disk_has_failed_ = has_ended_ = stops_ = was_left_ = leaves_its_term_ = false;
-    library_ = (library_ == nullptr ? libraries_.first : libraries_.later)
-                   ->for_a_start(world_, read_disk());
+    std::optional<uint64_t> damage;
+    if (fails(changes_bits_, DiskError::Damage)) {
+        damage = world_.chance().draw(ChanceKind::LibraryDisk, host_.id - 1, node_.starts());
+    }
+    library_ =
+        (library_ == nullptr ? libraries_.first : libraries_.later)->for_a_start(world_, linux_);
+    cluster_->connections.servers = world_.servers();
+    linux_.start(damage);
     offer_hold_ups();
     world_.begin_input(world_.given_input());
     enter([this] { server_ = library_->create(&host_); });
@@ -200,24 +212,14 @@ bool LibraryServer::start(const Recovered&) {
         return true;
     }
     if (!has_ended_) broken("does not start: wavetank_create returned NULL");
-    crash_disk();
+    crash_machine();
     forget();
     return false;
 }
 
-LinuxPort* LibraryServer::read_disk() {
-    std::optional<uint64_t> damage;
-    if (fails(changes_bits_, DiskError::Damage)) {
-        damage = world_.chance().draw(ChanceKind::LibraryDisk, host_.id - 1, node_.starts());
-    }
-    files_ = damage ? disk_.damaged_files(*damage) : disk_.durable_files();
-    cluster_->connections.servers = world_.servers();
-    return linux_ ? &linux_->start(damage) : nullptr;
-}
-
 void LibraryServer::crash() {
     CHECK(running());
-    crash_disk();
+    crash_machine();
     destroy();
     forget();
 }
@@ -236,29 +238,41 @@ void LibraryServer::forget() {
     has_sent_ = has_received_ = false;
 }
 
-void LibraryServer::crash_disk() {
-    std::vector<std::string> of_linux = linux_ ? linux_->crash() : std::vector<std::string>();
-    if (!world_.tracing()) return disk_.crash(on_crash_);
-    LibraryDisk::Losses losses;
-    disk_.crash(on_crash_, &losses);
-    const std::string words = words_of_losses(losses, std::move(of_linux));
-    if (words.empty()) return;
-    World::TraceLine line{TraceKind::Wake, node_.id(), {}};
-    line.topic = TraceTopic::CrashLoss;
-    world_.trace(std::move(line), "its crash loses " + words);
-    if (world_.observer() != nullptr) world_.observer()->on_library_loss(node_.id(), words);
+// Unless a scenario asks for it, the cache keeps no data of wt_write, whose contract says that a
+// start reads only what is durable. Nor does it keep the data of a failed sync, which Linux may
+// evict.
+void LibraryServer::crash_machine() {
+    const uint64_t bits =
+        mix(world_.chance().draw(ChanceKind::LibraryDisk, host_.id - 1, 0), node_.starts());
+    const CrashCause cause =
+        node_.crash_cause().value_or(drawn_crash_cause(on_crash_, bits, disk_has_failed_));
+    const bool keeps_cache =
+        cause == CrashCause::Kill && (node_.crash_cause() || !(writes_by_host_ || has_lost_sync_));
+    has_lost_sync_ &= keeps_cache;
+    if (keeps_cache && world_.tracing())
+        trace(TraceKind::Wake, "only its process ends, so its unsynced writes stay in the cache");
+    const std::vector<Tcp::Message> last =
+        cause == CrashCause::Kill ? linux_.last_messages() : std::vector<Tcp::Message>();
+    for (const auto& [to, segments] : last) {
+        const std::string bytes = LibraryMessage{true, segments}.on_network();
+        world_.send_bytes(node_.position(), ServerId(to), bytes, words_of_message(bytes), false);
+    }
+    tell_losses(linux_.crash(keeps_cache ? CrashCause::Kill : CrashCause::PowerCut));
 }
 
 // --- Events ---
 
 void LibraryServer::enter(const std::function<void()>& what) {
-    const InsideServer inside(&host_);
+    now();  // a step of the clock is noticed here, whether or not a look reads the clock
     update_hold_ups();
-    if (linux_) linux_->begin_event();
-    was_left_ = !fork_at_stop_.call(what, [this] {
-        if (running()) destroy();
-    });
-    if (linux_) linux_->end_event();
+    linux_.begin_event();
+    {
+        const InsideServer scope = inside();
+        was_left_ = !fork_at_stop_.call(what, [this] {
+            if (running()) destroy();
+        });
+    }
+    linux_.end_event();
 }
 
 void LibraryServer::call(std::function<void()> what) {
@@ -280,9 +294,11 @@ void LibraryServer::receive(const PeerMessage& message) {
         world_.library_traffic() -= one;
         has_received_ = true;
         ++received_;
-        if (is_tcp(bytes)) return linux_->receive(from.value(), bytes);
-        const std::string_view own = std::string_view(bytes).substr(linux_ ? 1 : 0);
-        library_->receive(server_, from.value(), {own.data(), own.size()});
+        const auto [is_tcp, own] = LibraryMessage::of(bytes);
+        if (is_tcp) return linux_.receive(from.value(), own);
+        // In an upgrade, only one version may use wt_send.
+        if (library_->receive != nullptr)
+            library_->receive(server_, from.value(), {own.data(), own.size()});
     });
 }
 
@@ -290,7 +306,7 @@ void LibraryServer::receive(const PeerMessage& message) {
 void LibraryServer::wake() {
     if (world_.tracing()) trace(TraceKind::Wake, "its timer fires");
     call([this] {
-        if (linux_) linux_->on_time();
+        linux_.on_time();
         if (!alarm_ || has_ended_) return;
         if (now() < *alarm_) return set_deadline();
         alarm_.reset();
@@ -323,15 +339,15 @@ void LibraryServer::on_written() {
     syncing_.pop_front();
     if (world_.tracing()) trace(TraceKind::Durable, sync.fails ? "a sync fails" : "a sync is done");
     if (!sync.fails) world_.member_history().on_durable(node_.id(), sync.members_shown);
-    if (!sync.is_of_linux) sync.fails ? disk_.fail_sync(on_crash_) : disk_.end_sync();
+    has_lost_sync_ |= sync.fails;
+    const uint64_t number = linux_.end_sync(!sync.token, sync.fails);
     if (sync.token) {
-        return call([this, sync] {
-            if (sync.is_of_linux) return linux_->on_synced(sync.fails);
-            if (has_kit_linux()) linux_->count_ended_sync(sync.fails);
+        return call([this, sync, number] {
+            if (sync.is_of_linux) return linux_.on_synced(number, sync.fails);
+            if (linux_.is_of_kit()) linux_.count_ended_sync(sync.fails);
             (sync.fails ? library_->sync_failed : library_->synced)(server_, *sync.token);
         });
     }
-    if (has_kit_linux()) linux_->end_blocking_sync(sync.is_of_linux, sync.fails);
     CHECK(!acts_.empty() && std::holds_alternative<Sync>(acts_.front()));
     acts_.pop_front();
     carry_out();
@@ -345,7 +361,7 @@ void LibraryServer::carry_out() {
             if (stops_) return;
             carry_out(acts_.front());
             const auto* send = std::get_if<SendMessage>(&acts_.front());
-            has_sent_ |= send != nullptr && !is_tcp(send->bytes);
+            has_sent_ |= send != nullptr && !LibraryMessage::of(send->bytes).is_tcp;
             const auto* sync = std::get_if<Sync>(&acts_.front());
             if (sync == nullptr || sync->token) continue;
             if (has_sent_) look_at_log();
@@ -367,12 +383,7 @@ void LibraryServer::carry_out() {
 }
 
 void LibraryServer::carry_out(const Act& act) {
-    if (const auto* change = std::get_if<LibraryDisk::Change>(&act)) {
-        disk_.change(*change);
-    } else if (const auto* rename = std::get_if<LibraryDisk::Rename>(&act)) {
-        disk_.change(*rename);
-    } else if (const auto* sync = std::get_if<Sync>(&act)) {
-        if (!sync->is_of_linux) disk_.begin_sync();
+    if (const auto* sync = std::get_if<Sync>(&act)) {
         syncing_.push_back(*sync);
         syncing_.back().members_shown = world_.member_history().shown(node_.id());
         const Instant done = std::max(world_.now(), sync->done);
@@ -380,10 +391,11 @@ void LibraryServer::carry_out(const Act& act) {
         node_.drive().finish_at(done);
     } else if (const auto* send = std::get_if<SendMessage>(&act)) {
         if (!node_.message_leaves()) return;
-        const bool is_bare = is_tcp(send->bytes) && has_only_acknowledgements(send->bytes);
+        const auto [is_tcp, own] = LibraryMessage::of(send->bytes);
+        const bool is_bare = is_tcp && has_only_acknowledgements(own);
         world_.send_bytes(node_.position(), send->to, send->bytes, words_of_message(send->bytes),
                           is_bare);
-        if (!is_bare && (library_->describe != nullptr || linux_))
+        if (!is_bare && (library_->describe != nullptr || is_tcp))
             last_sent_.push_back(send->bytes);
         if (last_sent_.size() > kSentKept) last_sent_.pop_front();
     } else if (const auto* applied = std::get_if<Applied>(&act)) {
@@ -435,9 +447,15 @@ void LibraryServer::count_transfers() {
 
 int64_t LibraryServer::now() {
     const Instant clock = node_.clock().local(world_.now() + ahead_);
+    const Duration steps = node_.clock().steps();
+    if (const Duration step = steps - std::exchange(steps_seen_, steps); step < Duration()) {
+        clock_ahead_ = clock_ahead_ - step;
+        last_clock_ = last_clock_ + step;
+        wall_step_ = wall_step_ + step;
+    }
     if (clock < last_clock_) clock_ahead_ = clock_ahead_ + (last_clock_ - clock);
     last_clock_ = clock;
-    return (clock + clock_ahead_).nanos;
+    return std::max(clock + clock_ahead_, busy_until_).nanos;
 }
 
 void LibraryServer::wake_at(int64_t when) {
@@ -447,8 +465,7 @@ void LibraryServer::wake_at(int64_t when) {
 }
 
 void LibraryServer::set_deadline() {
-    const int64_t when =
-        std::min(alarm_.value_or(INT64_MAX), linux_ ? linux_->timer().nanos : INT64_MAX);
+    const int64_t when = std::min(alarm_.value_or(INT64_MAX), linux_.timer().nanos);
     // No run reaches such a time, and sums with it could overflow.
     const bool never = when > Instant::never().nanos / 4 * 3;
     node_.set_deadline(never ? Instant::never()
@@ -459,8 +476,7 @@ void LibraryServer::send(uint32_t to, std::string_view message) {
     if (has_ended_) return;
     if (to == 0 || to > world_.servers()) broken(fmt::format("sends to server {}", to));
     if (library_->receive == nullptr) broken("calls wt_send, but does not export wavetank_receive");
-    acts_.emplace_back(SendMessage{
-        ServerId(to), std::string(linux_ ? 1 : 0, LibraryLinux::kOfAdapter).append(message)});
+    acts_.emplace_back(SendMessage{ServerId(to), LibraryMessage{false, message}.on_network()});
 }
 
 uint64_t LibraryServer::random() {
@@ -476,56 +492,10 @@ bool LibraryServer::fails(bool by_fault, DiskError error) {
     return true;
 }
 
-int LibraryServer::write(const char* file, uint64_t offset, std::string_view bytes) {
-    if (fails(errors_.write_fails(), DiskError::Write)) return WT_FAILED;
-    files_[file].write(offset, bytes);
-    unsynced_bytes_ += bytes.size();
-    has_written_ = true;
-    acts_.emplace_back(LibraryDisk::Change{file, offset, std::string(bytes)});
-    return 0;
-}
-
-int LibraryServer::truncate(const char* file, uint64_t size) {
-    if (fails(errors_.write_fails(), DiskError::Write)) return WT_FAILED;
-    const auto found = files_.find(file);
-    if (found == files_.end() || size >= found->second.size()) return 0;
-    found->second.resize(size);
-    acts_.emplace_back(LibraryDisk::Change{.file = file, .place = size, .bytes = {}, .cuts = true});
-    return 0;
-}
-
-std::size_t LibraryServer::read(const char* file, uint64_t offset, void* to, std::size_t size) {
-    if (fails(errors_.read_fails(), DiskError::Read)) {
-        return static_cast<std::size_t>(WT_FAILED);
-    }
-    const auto found = files_.find(file);
-    return found == files_.end() ? 0 : found->second.read(offset, static_cast<char*>(to), size);
-}
-
-int LibraryServer::rename(const LibraryDisk::Rename& rename) {
-    if (fails(errors_.write_fails(), DiskError::Write)) return WT_FAILED;
-    if (!files_.contains(rename.from)) return WT_NO_FILE;
-    if (rename.to == rename.from) return 0;
-    auto file = files_.extract(rename.from);
-    if (rename.to) files_[*rename.to] = std::move(file.mapped());
-    unsynced_bytes_ += rename.from.size() + 1;  // of the directory
-    acts_.emplace_back(rename);
-    return 0;
-}
-
-int64_t LibraryServer::file_size(const char* file) {
-    if (fails(errors_.read_fails(), DiskError::Read)) return WT_FAILED;
-    const auto found = files_.find(file);
-    return found == files_.end() ? WT_NO_FILE : static_cast<int64_t>(found->second.size());
-}
-
-int LibraryServer::list_files(wt_bytes* names) {
-    *names = {"", 0};
-    if (fails(errors_.read_fails(), DiskError::Read)) return WT_FAILED;
-    names_.clear();
-    for (const auto& [name, content] : files_) names_.append(name).push_back('\0');
-    *names = bytes_of(names_);
-    return 0;
+int64_t LibraryServer::system_call(wt_system_call* call) {
+    if (linux_.is_of_kit()) return linux_.call_of_kit(*call);
+    call->deed = "calls system_call of wt_host, but does not declare WT_PASSES_SYSTEM_CALLS";
+    return WT_CALL_NOT_SIMULATED;
 }
 
 int LibraryServer::sync(std::optional<uint64_t> token, bool is_of_linux) {
@@ -533,7 +503,7 @@ int LibraryServer::sync(std::optional<uint64_t> token, bool is_of_linux) {
     if (token && library_->synced == nullptr) {
         broken("calls sync_later, but does not export wavetank_synced");
     }
-    if (is_of_linux || has_kit_linux()) linux_->on_sync_begun(!token);
+    linux_.on_sync_begun(!token, is_of_linux);
     const uint64_t bytes = std::exchange(unsynced_bytes_, 0);
     const Duration takes = node_.drive().time_of(bytes);
     const Instant now = world_.now() + ahead_;
@@ -542,14 +512,21 @@ int LibraryServer::sync(std::optional<uint64_t> token, bool is_of_linux) {
         disk_free_ = next_sync_ + takes;
     }
     if (!token) ahead_ = disk_free_ - world_.now();
-    const bool failed = fails(errors_.sync_fails(), DiskError::Sync);
+    const bool failed =
+        fails((is_of_linux || is_told_of_errors()) && errors_.sync_fails(), DiskError::Sync);
     acts_.emplace_back(Sync{disk_free_, bytes, token, failed, is_of_linux});
     return failed ? WT_FAILED : 0;
 }
 
+void LibraryServer::stop() {
+    if (has_ended_) return;
+    end_here();
+    if (!library_->has_threads() && library_->is_loaded()) fork_at_stop_.on_stop();
+}
+
 // The library may change its state now, so its log can no longer be compared. Therefore nobody may
 // count on it: the messages of this event are lost.
-void LibraryServer::stop() {
+void LibraryServer::end_here() {
     if (std::exchange(has_ended_, true)) return;
     ends_on_purpose_ = !disk_has_failed_;
     if (ends_on_purpose_ && !library_->stops_on_purpose())
@@ -560,7 +537,6 @@ void LibraryServer::stop() {
     acts_.emplace_back(Stop{});
     draws_at_stop_ = draws_;
     now();  // a later call must find nothing to change
-    if (!library_->has_threads()) fork_at_stop_.on_stop();
 }
 
 const char* LibraryServer::must_stop() {

@@ -3,8 +3,8 @@
 //
 // What the library does in one call is kept as a list of acts. They are carried out in their order.
 // A blocking sync takes time, so the acts after it happen later, and the server handles nothing
-// else until the last one is done. If the server crashes before, the remaining acts are lost, as if
-// it had crashed in the middle of the call.
+// else until the last one is done. If the server crashes before, the remaining acts are lost, and
+// the later changes of its files are undone, as if it had crashed in the middle of the call.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,6 @@
 #include "core/raft/options.h"
 #include "core/server/replicated_state.h"
 #include "sim/library/fork_at_stop.h"
-#include "sim/library/library_disk.h"
 #include "sim/library/library_libc.h"
 #include "sim/library/library_linux.h"
 #include "sim/library/store_requests.h"
@@ -75,6 +74,9 @@ class LibraryServer final : public HostedServer {
     MachineUse machine_use() const override {
         return is_witness_ ? MachineUse::None : applied_ ? MachineUse::Used : MachineUse::Unused;
     }
+    bool has_connection_to(ServerId peer) const override {
+        return linux_.has_connection_to(peer.value());
+    }
     bool goes_on_after_error() const override { return disk_has_failed_; }
     std::optional<Error> change_disk(const DiskChange& change, HostedServer* source) override;
     void on_disk_speed() override;
@@ -92,15 +94,16 @@ class LibraryServer final : public HostedServer {
     };
     static Host make_host();
 
-    bool has_kit_linux() const { return linux_ && linux_->is_of_kit(); }
-    void make_linux(const Node::Setup& setup);
+    template <auto Function, class... Arguments>
+    static auto without_trap(wt_host* host, Arguments... arguments);
+    LinuxOptions options_of_linux(const Node::Setup& setup) const;
 
     struct Sync {
         Instant done;
         uint64_t bytes;                 // that it makes durable
         std::optional<uint64_t> token;  // nothing: the server waits for it
         bool fails;
-        bool is_of_linux;            // otherwise of the files of wt_host
+        bool is_of_linux;            // otherwise of wt_host
         uint64_t members_shown = 0;  // MemberHistory::shown when it begins
     };
     struct SendMessage {
@@ -120,8 +123,7 @@ class LibraryServer final : public HostedServer {
         bool refuses = false;
     };
     struct Stop {};
-    using Act = std::variant<LibraryDisk::Change, LibraryDisk::Rename, Sync, SendMessage, Applied,
-                             Answer, Stop>;
+    using Act = std::variant<Sync, SendMessage, Applied, Answer, Stop>;
 
     // What the library asks for.
     int64_t now();
@@ -129,25 +131,41 @@ class LibraryServer final : public HostedServer {
     void set_deadline();
     void send(uint32_t to, std::string_view message);
     uint64_t random();
+    // By the functions of wt_host. Those of the simulated Linux can always fail.
+    bool is_told_of_errors() const {
+        return libraries_.first->handles(WT_DISK_ERRORS) &&
+               libraries_.later->handles(WT_DISK_ERRORS);
+    }
     bool fails(bool by_fault, DiskError error);
-    int write(const char* file, uint64_t offset, std::string_view bytes);
-    int truncate(const char* file, uint64_t size);
-    std::size_t read(const char* file, uint64_t offset, void* to, std::size_t size);
-    int rename(const LibraryDisk::Rename& rename);
-    int64_t file_size(const char* file);
-    int list_files(wt_bytes* names);
-    int sync(std::optional<uint64_t> token, bool is_of_linux = false);
+    int sync(std::optional<uint64_t> token, bool is_of_linux);
     wt_bytes apply(LogIndex index, std::string_view command);
     wt_bytes save();
     void load(LogIndex index, std::string_view saved);
     void reply(uint64_t request, std::string_view bytes);
     void refuse(uint64_t request, ServerId leader);
     void stop();
+    void end_here();
+    int64_t system_call(wt_system_call* call);
+    // library_files.cc
+    bool refuses_write();
+    bool refuses_read();
+    InodeRef file_named(const char* name) const;
+    // With a null `to`, the file loses its name.
+    void give_name(const FolderEntry& from, const char* to, const InodeRef& file);
+    int write(const char* name, uint64_t offset, std::string_view bytes);
+    int truncate(const char* name, uint64_t size);
+    std::size_t read(const char* name, uint64_t offset, void* to, std::size_t size);
+    int rename(const char* from, const char* to);
+    int64_t file_size(const char* name);
+    int list_files(wt_bytes* names);
+    int sync_all(std::optional<uint64_t> token);
 
-    LinuxPort* read_disk();
+    // For a call of the library. `adapter_function` names one that only shows the state.
+    InsideServer inside(const char* adapter_function = nullptr);
     void destroy();
     void forget();
-    void crash_disk();
+    void crash_machine();
+    void tell_losses(std::vector<std::string> losses);
     void enter(const std::function<void()>& what);
     void call(std::function<void()> what);
     void carry_out();
@@ -180,6 +198,7 @@ class LibraryServer final : public HostedServer {
     void end_hold_up(uint64_t number);
     // library_look.cc
     void look();
+    void hide();
     void look_at_log();
     void show(const wt_state& before, bool is_behind);
     void look_at_members();
@@ -187,13 +206,10 @@ class LibraryServer final : public HostedServer {
     LibraryEntry entry_at(LogIndex index);
     void note_rare_states(const wt_state& before);
     // library_words.cc
-    std::string text_from(const std::function<void(char* text, std::size_t size)>& ask);
-    bool is_tcp(std::string_view message) const {
-        return linux_ && message.starts_with(kTcpMessage);
-    }
+    std::string text_from(const char* function,
+                          const std::function<void(char* text, std::size_t size)>& ask);
     std::string words_of_message(const std::string& bytes);
     std::string description_of(std::string_view message);
-    std::string words_of_losses(const LibraryDisk::Losses& losses, std::vector<std::string> parts);
     void trace(TraceKind kind, std::string words);
     std::string changes_between(const wt_state& before, const wt_state& now) const;
     // The library has broken a rule of its interface. Ends the process, as a failed CHECK does.
@@ -204,23 +220,23 @@ class LibraryServer final : public HostedServer {
     const std::shared_ptr<Cluster> cluster_;
     const Libraries& libraries_ = cluster_->libraries;
     std::shared_ptr<const SystemLibrary> library_;  // that the server runs, or ran last
-    // In an upgrade, both versions must support an order.
-    const Capabilities can_ =
-        capabilities_of_library(libraries_.first->exports() & libraries_.later->exports());
+    const Capabilities can_ = libraries_.can();
     const Configuration first_members_;
     const MakeMachine make_machine_;
     const CrashRule on_crash_;
-    LibraryDisk disk_;
     FailingCalls errors_;        // the calls that fail now
     bool changes_bits_ = false;  // a server that starts now reads some changed bits
     bool is_full_ = false;
     bool lost_ = false;  // the disk, for good
     Host host_;
-    std::optional<LibraryLinux> linux_;  // if the library has its own sockets and files
-    void* server_ = nullptr;             // null while it is down
+    LibraryLinux linux_;
+    void* server_ = nullptr;  // null while it is down
 
-    SimDisk::Contents files_;  // as the library sees them
-    std::string names_;        // returned by list_files
+    const InodeRef folder_;            // of the files of wt_host
+    bool writes_by_host_ = false;      // it has ever called wt_write
+    bool has_lost_sync_ = false;       // one has failed since the last power cut
+    std::vector<std::string> losses_;  // of the crashes since it has last shown a state
+    std::string names_;                // returned by list_files
     std::optional<ReplicatedState> state_;
     LogIndex applied_;
     LogIndex loaded_;     // see LibraryStep
@@ -265,9 +281,13 @@ class LibraryServer final : public HostedServer {
     // The same happens if its syncs take less time than it was told.
     Instant last_clock_ = Instant{} + (kLibraryClockMin - kLibraryClockStart);  // of the node
     Duration clock_ahead_ = kLibraryClockStart;  // of the node's clock
+    Duration steps_seen_;                        // of the node's clock
+    Duration wall_step_;  // the sum of its steps back, which only the wall clock follows
+    Instant busy_until_;  // on the library's clock: its calls have taken the time up to here
     wt_state seen_{};
-    bool is_witness_ = false;  // as last seen, also before a crash
-    uint64_t learners_ = 0;    // these three: as seen
+    bool is_witness_ = false;       // as last seen, also before a crash
+    std::string_view entry_bytes_;  // of the last entry_at
+    uint64_t learners_ = 0;         // these three: as seen
     Configuration members_;
     Term last_term_;
     // A leader has begun to store a later term, and may change its role only afterwards.

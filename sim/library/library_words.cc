@@ -7,6 +7,8 @@
 
 #include "core/base/text.h"
 #include "sim/library/library_server.h"
+#include "sim/library/stuck_mark.h"
+#include "sim/loader/system_call_trap.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -18,11 +20,17 @@ std::string LibraryServer::describe() const {
     std::string threads = library_->threads_of(server_);
     if (library_->deadlock != nullptr && !has_ended_ && !library_->has_threads()) {
         std::array<char, 8192> text{};
-        library_->deadlock(server_, text.data(), text.size() - 1);
+        {
+            const AdapterCall asked("wavetank_deadlock");
+            const SystemCallTrap trap(library_->is_sealed());
+            [&]() noexcept { library_->deadlock(server_, text.data(), text.size() - 1); }();
+        }
         for (const std::string_view line : lines_of(text[0] == '\n' ? &text[1] : "")) {
             threads += fmt::format("  {}\n", line);
         }
     }
+    if (!library_->has_started(server_))
+        return fmt::format("  has not returned from wavetank_create{}\n{}", paused, threads);
     const ServerFacts now = facts();
     if (!can_.shows_state && !now.term) return fmt::format("  runs{}\n{}", paused, threads);
     const std::string log =
@@ -36,19 +44,32 @@ std::string LibraryServer::describe() const {
 }
 
 // Random numbers that the library draws meanwhile must not change the run.
-std::string LibraryServer::text_from(const std::function<void(char*, std::size_t)>& ask) {
+std::string LibraryServer::text_from(const char* function,
+                                     const std::function<void(char*, std::size_t)>& ask) {
     std::array<char, 2048> text{};
     const uint64_t draws = draws_;
-    const InsideServer inside(&host_);
-    ask(text.data(), text.size() - 1);
+    const InsideServer scope = inside(function);
+    // An exception ends the process while `scope` exists.
+    [&]() noexcept { ask(text.data(), text.size() - 1); }();
     draws_ = draws;
     return text.data();
 }
 
 std::string LibraryServer::deadlock() {
-    if (library_->deadlock == nullptr || has_ended_ || !library_->has_started(server_)) return "";
-    return text_from(
-        [&](char* text, std::size_t size) { library_->deadlock(server_, text, size); });
+    if (has_ended_) return "";
+    std::string text;
+    if (library_->deadlock != nullptr && library_->has_started(server_)) {
+        text = text_from("wavetank_deadlock", [&](char* to, std::size_t size) {
+            library_->deadlock(server_, to, size);
+        });
+    }
+    if (!text.empty() && text.front() != '\n') return text;
+    const std::string stuck = library_->stuck_threads_of(server_);
+    std::string marked;
+    for (const std::string_view line : lines_of(stuck)) {
+        if (!line.empty()) marked += fmt::format("\n{}{}", kStuckMark, line);
+    }
+    return marked + text;
 }
 
 std::string LibraryServer::most_frequent_message() {
@@ -69,16 +90,16 @@ std::string LibraryServer::most_frequent_message() {
 std::string LibraryServer::description_of(std::string_view message) {
     const auto of_adapter = [this](std::string_view bytes) {
         if (library_->describe == nullptr || !library_->has_started(server_)) return std::string();
-        return text_from([&](char* text, std::size_t size) {
+        return text_from("wavetank_describe", [&](char* text, std::size_t size) {
             library_->describe(server_, {bytes.data(), bytes.size()}, text, size);
         });
     };
     // The adapter of a kit describes only its own messages.
     const auto of_data = [&](std::string_view data) {
-        return has_kit_linux() ? "" : of_adapter(data);
+        return linux_.is_of_kit() ? "" : of_adapter(data);
     };
-    return is_tcp(message) ? words_of_tcp(message, of_data)
-                           : of_adapter(message.substr(linux_ ? 1 : 0));
+    const auto [is_tcp, own] = LibraryMessage::of(message);
+    return is_tcp ? words_of_tcp(own, of_data) : of_adapter(own);
 }
 
 std::string LibraryServer::words_of_message(const std::string& bytes) {
@@ -90,25 +111,25 @@ std::string LibraryServer::words_of_message(const std::string& bytes) {
     return printable(words);
 }
 
-// For example "writes to 'log', and the renaming of 'new' to 'vote'". Empty if nothing is lost.
-std::string LibraryServer::words_of_losses(const LibraryDisk::Losses& losses,
-                                           std::vector<std::string> parts) {
+// For example "writes to 'log', the renaming of 'new' to 'vote'". A server that stops again in its
+// start still suffers from the earlier loss, so that is named, too.
+void LibraryServer::tell_losses(std::vector<std::string> losses) {
     constexpr std::size_t kNamedMax = 4;
-    const auto path = [](const std::string& name) { return fmt::format("'{}'", printable(name)); };
-    const auto add = [&](std::string part) {
-        if (std::ranges::count(parts, part) == 0) parts.push_back(std::move(part));
-    };
-    for (const std::string& name : losses.written) add("writes to " + path(name));
-    for (const auto& [from, to] : losses.renames) {
-        add(to ? fmt::format("the renaming of {} to {}", path(from), path(*to))
-               : "the removal of " + path(from));
+    if (!world_.tracing()) return;
+    for (std::string& loss : losses) {
+        if (std::ranges::count(losses_, loss) == 0) losses_.push_back(std::move(loss));
     }
-    for (const std::string& name : losses.created) add("the creation of " + path(name));
-    if (const std::size_t all = parts.size(); all > kNamedMax + 1) {
+    std::vector<std::string> parts = losses_;
+    if (parts.empty()) return;
+    if (parts.size() > kNamedMax + 1) {
         parts.resize(kNamedMax);
-        parts.push_back(fmt::format("{} more changes", all - kNamedMax));
+        parts.push_back(fmt::format("{} more changes", losses_.size() - kNamedMax));
     }
-    return fmt::format("{}", fmt::join(parts, ", "));
+    const std::string words = fmt::format("{}", fmt::join(parts, ", "));
+    World::TraceLine line{TraceKind::Wake, node_.id(), {}};
+    line.topic = TraceTopic::CrashLoss;
+    world_.trace(std::move(line), "its crash loses " + words);
+    if (world_.observer() != nullptr) world_.observer()->on_library_loss(node_.id(), words);
 }
 
 void LibraryServer::trace(TraceKind kind, std::string words) {

@@ -1,17 +1,17 @@
 // What a library learns about its process and its machine, and the indirect ways to the machine's
-// time and chance: system calls by number, functions by name, and files.
+// time and chance: system calls by number, and functions by name.
 #pragma once
 
 #include <cstdint>
-#include <string>
 #include <string_view>
 
 namespace wavetank {
 
 // As libc_replacement, which includes these.
 uintptr_t machine_replacement(std::string_view name);
-// The first real file that a server of this run has opened for writing; empty if there is none.
-const std::string& real_file_written();
+// Changes the variables of the environment that name real folders or proxies. A backtrace of Rust
+// would be empty, but its work would change the run, so its variables are removed, too.
+void hide_real_variables();
 // Gives them the state of a new process.
 void reset_machine_calls();
 

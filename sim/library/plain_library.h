@@ -2,9 +2,8 @@
 // in the state of a new process (sim/loader/library_copy.h). The servers of the run share that
 // copy.
 //
-// Some libraries keep state where no copy can reset it: the runtime of Go, sanitizers, and what a
-// library loads itself with dlopen. Such a library is loaded as usual, and its process is not used
-// for another seed.
+// Some libraries keep state where no copy can reset it: the runtime of Go, and sanitizers. Such a
+// library is loaded as usual, and its process is not used for another seed.
 #pragma once
 
 #include <memory>
@@ -14,9 +13,16 @@
 
 namespace wavetank {
 
-// Returns a handle for dlsym. The constructors have run; the destructors run when it is released.
+struct PlainLibrary {
+    // For dlsym. The constructors have run; the destructors run when it is released.
+    std::shared_ptr<void> handle;
+    // Its system calls go to the simulated Linux. Otherwise it runs other threads or processes, and
+    // has its own way to do that: the kit for Go, and the adapter for Maelstrom.
+    bool is_sealed = true;
+    bool may_read_cycles = is_sealed;  // see LibraryCopy
+};
 // `file` is an absolute path.
-Result<std::shared_ptr<void>> open_plain_library(const std::string& file);
+Result<PlainLibrary> open_plain_library(const std::string& file);
 
 // True if this process has more than one real thread.
 bool has_other_threads();

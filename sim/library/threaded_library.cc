@@ -21,8 +21,12 @@ uintptr_t replacement_with_threads(std::string_view name) {
     return threaded_replacement(name, libc_replacement);
 }
 
+uintptr_t replacement_with_linux(std::string_view name) {
+    return linux_replacement(name, replacement_with_threads, /*has_threads=*/true);
+}
+
 Result<KeptCopy*> free_threaded_copy(const std::string& file) {
-    return free_copy_of(file, replacement_with_threads, LibraryCopy::Threads::Simulated);
+    return free_copy_of(file, replacement_with_linux, LibraryCopy::Threads::Simulated);
 }
 
 // What the host has as its `server`.
@@ -63,7 +67,7 @@ ThreadedServer::Tell teller_of(World& world, ServerId server) {
     };
 }
 
-void* start_with_threads(const std::string& file, World& world, LinuxPort* port, wt_host* host) {
+void* start_with_threads(const std::string& file, World& world, LinuxPort& port, wt_host* host) {
     const Result<KeptCopy*> kept = free_threaded_copy(file);
     if (!kept.ok()) {
         // An earlier copy was loaded, so this is a limit of the machine.
@@ -71,11 +75,6 @@ void* start_with_threads(const std::string& file, World& world, LinuxPort* port,
         end_without_memory();
     }
     kept.value()->in_use = true;
-    if (port != nullptr && !std::exchange(kept.value()->is_relinked, true)) {
-        kept.value()->copy->relink([](std::string_view name) {
-            return linux_replacement(name, replacement_with_threads);
-        });
-    }
     auto* start = new ThreadedStart{*kept.value()};
     const ThreadedServer::Library library{
         .copy = *start->kept.copy,
@@ -85,9 +84,9 @@ void* start_with_threads(const std::string& file, World& world, LinuxPort* port,
         .wake = start->exported<decltype(wavetank_wake)>("wavetank_wake"),
         .synced = start->exported<decltype(wavetank_synced)>("wavetank_synced"),
         .sync_failed = start->exported<decltype(wavetank_sync_failed)>("wavetank_sync_failed"),
-        .linux_port = port};
-    start->server = std::make_unique<ThreadedServer>(library, host, kLibraryWallAhead,
-                                                     teller_of(world, ServerId(host->id)));
+        .port = port};
+    start->server =
+        std::make_unique<ThreadedServer>(library, host, teller_of(world, ServerId(host->id)));
     return start;
 }
 
@@ -155,15 +154,15 @@ bool asks_for_threads(const std::string& file) {
     return ElfFile(file).exported("wavetank_threads") != nullptr;
 }
 
-Result<void*> handle_of_a_copy(const std::string& file) {
+Result<const LibraryCopy*> any_copy_of(const std::string& file) {
     const Result<KeptCopy*> kept = free_threaded_copy(file);
     if (!kept.ok()) return kept.error();
-    return kept.value()->copy->handle();
+    return kept.value()->copy.get();
 }
 
 void pass_to_threads(const SystemLibrary& library, const std::string& file, World& world,
-                     LinuxPort* port, SystemLibrary* start) {
-    start->create = [file, &world, port](wt_host* host) {
+                     LinuxPort& port, SystemLibrary* start) {
+    start->create = [file, &world, &port](wt_host* host) {
         return start_with_threads(file, world, port, host);
     };
     start->destroy = [](void* server) {

@@ -12,13 +12,13 @@ namespace wavetank {
 
 // Runs none of the library's code. Here and below, `file` is an absolute path.
 bool asks_for_threads(const std::string& file);
-// For dlsym, to see what the library exports.
-Result<void*> handle_of_a_copy(const std::string& file);
+// To see what the library exports.
+Result<const LibraryCopy*> any_copy_of(const std::string& file);
 
 // Gives `start` functions that pass each call to a thread of a new server. It gets the optional
 // ones that `library` has.
 void pass_to_threads(const SystemLibrary& library, const std::string& file, World& world,
-                     LinuxPort* port, SystemLibrary* start);
+                     LinuxPort& port, SystemLibrary* start);
 // `server` is what the `create` of such a start has returned.
 ThreadedServer& threaded_server_of(void* server);
 

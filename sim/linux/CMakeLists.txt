@@ -1,7 +1,9 @@
 wavetank_layer(NAME sim/linux
-    SOURCES descriptor_calls.cc epoll.cc event_files.cc file_system.cc kernel_aio.cc mappings.cc open_file.cc
-            path_calls.cc process_queries.cc regular_file.cc sim_linux.cc socket.cc tcp.cc tcp_segment.cc
-            unsynced_names.cc waiting_calls.cc
+    SOURCES any_socket.cc epoll.cc event_files.cc file_system.cc mappings.cc open_file.cc query_socket.cc
+            regular_file.cc sim_linux.cc socket.cc tcp.cc tcp_segment.cc unix_socket.cc unsynced_names.cc
+            calls/clock_calls.cc calls/descriptor_calls.cc calls/kernel_aio.cc calls/machine_files.cc
+            calls/path_calls.cc calls/path_walk.cc calls/process_queries.cc calls/socket_calls.cc
+            calls/waiting_calls.cc
     DEPS core/base sim/disk
     LIBS fmt::fmt
     TEST_DEPS core/process)

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <sys/eventfd.h>
-#include <sys/socket.h>
 #include <sys/syscall.h>
 
 #include <climits>
@@ -11,8 +10,6 @@
 
 namespace wavetank {
 namespace {
-
-constexpr int64_t kPipeBytes = 64 << 10;
 
 long give_count(std::span<char> to, uint64_t count) {
     std::memcpy(to.data(), &count, sizeof count);
@@ -29,28 +26,25 @@ PipeEnd::PipeEnd(LinuxHost& host, int open_flags, PipeEnd* peer)
 PipeEnd::~PipeEnd() {
     if (peer_ == nullptr) return;
     peer_->peer_ = nullptr;
-    peer_->is_at_end_ = true;
-    peer_->was_reset_ = is_socket() && received_.size() > 0;
     peer_->notify();
-}
-
-bool PipeEnd::is_socket() const {
-    return (flags & O_ACCMODE) == O_RDWR;
 }
 
 struct stat PipeEnd::status() const {
     struct stat status = OpenFile::status();
-    if (!is_socket()) status.st_mode |= S_IFIFO;
+    status.st_mode |= S_IFIFO;
     return status;
 }
 
 long PipeEnd::unread() const {
-    return (flags & O_ACCMODE) == O_WRONLY && peer_ != nullptr ? peer_->unread() : received_.size();
+    return writes() && peer_ != nullptr ? peer_->unread() : received_.size();
+}
+
+long PipeEnd::room() const {
+    return writes() && peer_ != nullptr ? kPipeBytes - unread() : 0;
 }
 
 long PipeEnd::read(std::span<char> to, Transfer how) {
-    if (received_.size() == 0 && std::exchange(was_reset_, false)) return -ECONNRESET;
-    if (received_.size() == 0) return is_at_end_ ? 0 : -EAGAIN;
+    if (received_.size() == 0) return peer_ == nullptr ? 0 : -EAGAIN;
     const bool was_full = received_.size() > kPipeBytes - PIPE_BUF;
     const long count = received_.take(to, how.peeks);
     if (was_full && peer_ != nullptr) peer_->notify(EPOLLOUT);
@@ -58,38 +52,20 @@ long PipeEnd::read(std::span<char> to, Transfer how) {
 }
 
 long PipeEnd::write(std::string_view bytes, Transfer) {
-    if (!can_write()) return -EPIPE;
-    const auto room = static_cast<std::size_t>(kPipeBytes - peer_->received_.size());
-    if (room < std::min<std::size_t>(bytes.size(), PIPE_BUF)) return -EAGAIN;
-    bytes = bytes.substr(0, room);
+    if (peer_ == nullptr) return -EPIPE;
+    if (room() < std::min<long>(std::ssize(bytes), PIPE_BUF)) return -EAGAIN;
+    bytes = bytes.substr(0, static_cast<std::size_t>(room()));
     peer_->received_.push(bytes);
     peer_->notify(EPOLLIN);
     return std::ssize(bytes);
 }
 
-long PipeEnd::control(SystemCall& call) {
-    const int option = call.integer(2);
-    const bool has_no_effect = option != SO_RCVTIMEO && option != SO_SNDTIMEO;
-    if (call.number == SYS_setsockopt && has_no_effect)
-        return call.integer(1) == SOL_SOCKET ? 0 : -EOPNOTSUPP;
-    if (call.number != SYS_shutdown) return OpenFile::control(call);
-    is_at_end_ |= call.integer(1) != SHUT_WR;
-    notify();
-    if (peer_ == nullptr) return 0;
-    peer_->is_at_end_ |= call.integer(1) != SHUT_RD;
-    peer_->notify();
-    return 0;
-}
-
 uint32_t PipeEnd::events() const {
     const auto only_if = [](bool holds, uint32_t events) { return holds ? events : 0; };
-    const uint32_t in = only_if(received_.size() > 0, EPOLLIN);
-    const uint32_t out =
-        only_if(peer_ == nullptr || peer_->unread() <= kPipeBytes - PIPE_BUF, EPOLLOUT);
-    if ((flags & O_ACCMODE) == O_RDONLY) return in | only_if(is_at_end_, EPOLLHUP);
-    if ((flags & O_ACCMODE) == O_WRONLY) return out | only_if(peer_ == nullptr, EPOLLERR);
-    return in | out | only_if(is_at_end_, EPOLLIN | EPOLLRDHUP) |
-           only_if(is_at_end_ && !can_write(), EPOLLHUP) | only_if(was_reset_, EPOLLERR);
+    const bool is_alone = peer_ == nullptr;
+    return writes()
+               ? only_if(is_alone || room() >= PIPE_BUF, EPOLLOUT) | only_if(is_alone, EPOLLERR)
+               : only_if(received_.size() > 0, EPOLLIN) | only_if(is_alone, EPOLLHUP);
 }
 
 EventCounter::EventCounter(LinuxHost& host, uint64_t count, int options)
@@ -125,8 +101,9 @@ uint32_t EventCounter::events() const {
            (count_ < UINT64_MAX - 1 ? uint32_t{EPOLLOUT} : 0);
 }
 
-TimerFile::TimerFile(LinuxHost& host, int options, Duration ahead, std::vector<TimerFile*>& all)
-    : OpenFile(host, O_RDWR | (options & O_NONBLOCK)), ahead_(ahead), all_(all) {
+TimerFile::TimerFile(LinuxHost& host, int options, std::optional<Duration> wall_ahead,
+                     std::vector<TimerFile*>& all)
+    : OpenFile(host, O_RDWR | (options & O_NONBLOCK)), wall_ahead_(wall_ahead), all_(all) {
     all_.push_back(this);
 }
 
@@ -136,6 +113,7 @@ TimerFile::~TimerFile() {
 
 long TimerFile::read(std::span<char> to, Transfer) {
     if (to.size() < sizeof expirations_) return -EINVAL;
+    if (std::exchange(is_canceled_, false)) return expirations_ = 0, -ECANCELED;
     return expirations_ == 0 ? -EAGAIN : give_count(to, std::exchange(expirations_, 0));
 }
 
@@ -154,7 +132,11 @@ long TimerFile::control(SystemCall& call) {
     if (!sets) return 0;
     const Duration value = duration_of(wanted.it_value);
     const bool is_absolute = (call.integer(1) & TFD_TIMER_ABSTIME) != 0;
-    due_ = is_absolute ? Instant{} + value - ahead_ : now + value;
+    due_ = (is_absolute ? Instant{} : now) + value;
+    wall_step_ = is_absolute && wall_ahead_ ? std::optional(host_.wall_step()) : std::nullopt;
+    if (wall_step_) due_ = due_ - *wall_ahead_ - *wall_step_;
+    reports_steps_ = (call.integer(1) & TFD_TIMER_CANCEL_ON_SET) != 0;
+    is_canceled_ = false;
     if (value == Duration()) due_ = Instant::never();
     period_ = duration_of(wanted.it_interval);
     expirations_ = 0;
@@ -163,6 +145,12 @@ long TimerFile::control(SystemCall& call) {
 }
 
 void TimerFile::on_time(Instant now) {
+    if (wall_step_ && *wall_step_ != host_.wall_step()) {
+        if (due_ != Instant::never()) due_ = due_ - (host_.wall_step() - *wall_step_);
+        wall_step_ = host_.wall_step();
+        is_canceled_ = reports_steps_;
+        if (is_canceled_) notify(EPOLLIN);
+    }
     if (due_ > now) return;
     const int64_t count = period_ == Duration() ? 1 : 1 + (now - due_).nanos / period_.nanos;
     due_ = period_ == Duration() ? Instant::never() : due_ + period_ * count;
@@ -171,7 +159,7 @@ void TimerFile::on_time(Instant now) {
 }
 
 long DeviceFile::read(std::span<char> to, Transfer) {
-    if (device_ != Device::Zero && device_ != Device::Random) return 0;
+    if (device_ == Device::Null || device_ >= Device::Output) return 0;
     uint64_t bits = 0;
     for (std::size_t i = 0; i < to.size(); ++i, bits >>= 8) {
         if (i % 8 == 0 && device_ == Device::Random) bits = host_.draw();
@@ -181,6 +169,7 @@ long DeviceFile::read(std::span<char> to, Transfer) {
 }
 
 long DeviceFile::write(std::string_view bytes, Transfer) {
+    if (device_ == Device::Full) return -ENOSPC;
     if (device_ >= Device::Output) host_.print(bytes, device_ == Device::Errors);
     return std::ssize(bytes);
 }

@@ -1,15 +1,19 @@
 // The open files that exist only inside one server: pipes, eventfd, timerfd and devices.
 #pragma once
 
+#include <fcntl.h>
 #include <sys/timerfd.h>
 
+#include <optional>
 #include <vector>
 
 #include "sim/linux/open_file.h"
 
 namespace wavetank {
 
-// One end of a pipe, or of a pair of Unix sockets if it is open for both directions.
+inline constexpr int64_t kPipeBytes = 64 << 10;
+
+// One end of a pipe.
 class PipeEnd final : public OpenFile {
  public:
     // `peer` is the other end, if that exists already.
@@ -18,19 +22,16 @@ class PipeEnd final : public OpenFile {
 
     long read(std::span<char> to, Transfer how) override;
     long write(std::string_view bytes, Transfer) override;
-    long control(SystemCall& call) override;
     uint32_t events() const override;
     long unread() const override;
+    long room() const override;
     struct stat status() const override;
-    bool is_socket() const override;
 
  private:
-    bool can_write() const { return peer_ != nullptr && !peer_->is_at_end_; }
+    bool writes() const { return (flags & O_ACCMODE) == O_WRONLY; }
 
     PipeEnd* peer_;
     ByteQueue received_;
-    bool is_at_end_ = false;  // nothing more will be received
-    bool was_reset_ = false;  // a socket's peer has closed without reading everything
 };
 
 // eventfd(2).
@@ -51,25 +52,31 @@ class EventCounter final : public OpenFile {
 // timerfd_create(2).
 class TimerFile final : public OpenFile {
  public:
-    // It is in `all` while it exists. `ahead` is its clock minus the host's.
-    TimerFile(LinuxHost& host, int options, Duration ahead, std::vector<TimerFile*>& all);
+    // It is in `all` while it exists. Only a timer on the wall clock has `wall_ahead`.
+    TimerFile(LinuxHost& host, int options, std::optional<Duration> wall_ahead,
+              std::vector<TimerFile*>& all);
     ~TimerFile() override;
 
     long read(std::span<char> to, Transfer) override;
     long control(SystemCall& call) override;
-    uint32_t events() const override { return expirations_ > 0 ? uint32_t{EPOLLIN} : 0; }
+    uint32_t events() const override {
+        return expirations_ > 0 || is_canceled_ ? uint32_t{EPOLLIN} : 0;
+    }
     Instant due() const { return due_; }
     void on_time(Instant now);
 
  private:
-    const Duration ahead_;
+    const std::optional<Duration> wall_ahead_;
+    std::optional<Duration> wall_step_;  // that `due_` includes, if it is a time of the wall clock
+    bool reports_steps_ = false;         // TFD_TIMER_CANCEL_ON_SET
+    bool is_canceled_ = false;
     std::vector<TimerFile*>& all_;
     Instant due_ = Instant::never();
     Duration period_;
     uint64_t expirations_ = 0;
 };
 
-enum class Device : uint8_t { None, Null, Zero, Random, Output, Errors };
+enum class Device : uint8_t { None, Null, Zero, Full, Random, Output, Errors };
 
 class DeviceFile final : public OpenFile {
  public:
@@ -81,6 +88,7 @@ class DeviceFile final : public OpenFile {
     long control(SystemCall& call) override;
     struct stat status() const override;
     bool has_positions() const override { return true; }
+    Device device() const { return device_; }
 
  private:
     const Device device_;

@@ -25,6 +25,14 @@ struct Inode : std::enable_shared_from_this<Inode> {
     bool is_in_memory = false;  // as in tmpfs: it never fails, and a crash removes it
     Device device = Device::None;
     bool is_folder() const { return S_ISDIR(mode); }
+    bool is_link() const { return S_ISLNK(mode); }
+    // Where a folder's other entries come from, or a file's text (machine_files.cc).
+    enum class Source : uint8_t { Server, RealMachine, Kernel };
+    Source source = Source::Server;
+
+    // Of a symbolic link.
+    std::string target;
+    int descriptor = -1;  // in /proc/self/fd, it leads to this open file whatever its name is
 
     // Of a folder.
     std::map<std::string, InodeRef, std::less<>> entries;
@@ -37,7 +45,7 @@ struct Inode : std::enable_shared_from_this<Inode> {
 
     // Of a file.
     SimDisk::File data;
-    uint64_t changes_gone = 0;    // that were in `data.changes` before its first one
+    bool awaits_name = false;     // O_TMPFILE
     uint64_t unsynced_bytes = 0;  // in `data.changes`
     bool is_stale = false;        // it shows bytes that no sync will store
     // Where the data of each sync begins that is still in the file.

@@ -52,29 +52,31 @@ long Mappings::map(SystemCall& call, const RegularFile* file) {
     const auto begin = static_cast<uint64_t>(result);
     forget(begin, call.size(1));
     mappings_[begin] = {begin + whole_pages(call.size(1)),
-                        file != nullptr && is_shared ? file->inode() : nullptr, may_write};
+                        file != nullptr && is_shared ? file->inode() : nullptr, may_write,
+                        begin - call.size(5)};
     return result;
 }
 
 long Mappings::change(SystemCall& call) {
     if (call.number == SYS_mremap) return remap(call);
     const uint64_t begin = call.size(0);
+    std::vector<FileSystem::Range> ranges;
     auto next = mappings_.upper_bound(begin);
     if (next != mappings_.begin() && std::prev(next)->second.end > begin) --next;
     for (; next != mappings_.end() && next->first < begin + call.size(1); ++next) {
-        const auto& [end, file, may_write] = next->second;
+        const auto& [end, file, may_write, origin] = next->second;
         if (file == nullptr) continue;
         if (call.number == SYS_mprotect && (call.integer(2) & PROT_WRITE) != 0) {
             if (!may_write) return -EACCES;
             file->mirror_may_differ = true;
         }
-        // This stores the whole file, which Linux may do.
         if (call.number == SYS_msync && (call.integer(2) & MS_SYNC) != 0 && !file->is_in_memory) {
-            call.sync = files_.begin_sync(file);
-            return 0;
+            ranges.push_back({file, std::max(begin, next->first) - origin,
+                              std::min(begin + call.size(1), end) - origin});
         }
     }
     const long result = on_real_memory(call);
+    if (result == 0 && !ranges.empty()) call.sync = files_.begin_sync_of(std::move(ranges));
     if (result == 0 && call.number == SYS_munmap) forget(begin, call.size(1));
     return result;
 }
@@ -90,6 +92,7 @@ long Mappings::remap(SystemCall& call) {
     forget(call.size(0), call.size(1));
     forget(begin, call.size(2));
     mapping.end = begin + whole_pages(call.size(2));
+    mapping.origin += begin - call.size(0);
     mappings_[begin] = mapping;
     return result;
 }

@@ -26,6 +26,7 @@ class Mappings {
         uint64_t end;
         InodeRef shared_file;  // may be null
         bool may_write;
+        uint64_t origin;  // the address at which the file would begin
     };
     long remap(SystemCall& call);
     void forget(uint64_t begin, uint64_t size);

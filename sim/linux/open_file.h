@@ -46,9 +46,12 @@ class OpenFile {
     // As poll(2) reports them.
     virtual uint32_t events() const { return EPOLLIN | EPOLLOUT; }
     virtual long unread() const { return -ENOTTY; }
+    // How many bytes a write would take at once, if that is certain.
+    virtual long room() const { return 0; }
     virtual struct stat status() const;
     virtual bool has_positions() const { return false; }
-    virtual bool is_socket() const { return false; }
+    virtual bool is_socket() const { return false; }      // an AnySocket
+    virtual bool has_datagrams() const { return false; }  // a QuerySocket
 
     // These events may have become true. It wakes the calls that wait for this file, and those that
     // wait for the host, which are poll and select.

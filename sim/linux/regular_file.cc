@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstring>
+#include <filesystem>
 
 #include "core/base/hash.h"
 
@@ -36,7 +37,9 @@ long RegularFile::write(std::string_view bytes, Transfer how) {
     const int64_t at = (flags & O_APPEND) != 0 ? size() : how.at >= 0 ? how.at : position_;
     if (is_misaligned(at, bytes.size())) return -EINVAL;
     const long count = files_.write(*inode_, static_cast<uint64_t>(at), bytes);
-    if (count > 0 && how.at < 0) position_ = at + count;
+    if (count <= 0) return count;
+    if (how.at < 0) position_ = at + count;
+    written_end_ = static_cast<uint64_t>(at + count);
     return count;
 }
 
@@ -100,20 +103,32 @@ long RegularFile::allocate(SystemCall& call) {
 long RegularFile::list(std::span<char> to) {
     if (!inode_->is_folder()) return -ENOTDIR;
     if (inode_->parent == nullptr) return -ENOENT;
-    std::map<int64_t, std::pair<std::string_view, const Inode*>> ranked{
-        {1, {".", inode_.get()}}, {2, {"..", inode_->parent}}};
-    for (const auto& [name, inode] : inode_->entries) {
+    std::map<int64_t, std::pair<std::string, const Inode*>> ranked{{1, {".", inode_.get()}},
+                                                                   {2, {"..", inode_->parent}}};
+    const auto add = [&](const std::string& name, const Inode* inode) {
         const auto rank = static_cast<int64_t>(mix(files_.options().seed, hash_bytes(name)) >> 2);
-        ranked[rank + 3] = {name, inode.get()};
+        ranked[rank + 3] = {name, inode};
+    };
+    const bool is_real = inode_->source == Inode::Source::RealMachine;
+    // Its entries depend on which paths were named, so the list tells only their names.
+    for (const auto& [name, inode] : inode_->entries) add(name, is_real ? nullptr : inode.get());
+    if (is_real) {
+        std::error_code unreadable;
+        for (const auto& each :
+             std::filesystem::directory_iterator(absolute_path(*inode_), unreadable))
+            add(each.path().filename(), nullptr);
     }
     std::size_t used = 0;
     for (auto next = ranked.upper_bound(position_); next != ranked.end(); ++next) {
-        const auto [name, inode] = next->second;
+        const auto& [name, inode] = next->second;
         const auto bytes =
             static_cast<uint16_t>((offsetof(dirent64, d_name) + name.size() + 8) / 8 * 8);
         if (used + bytes > to.size()) return used == 0 ? -EINVAL : static_cast<long>(used);
-        dirent64 entry{
-            inode->number, next->first, bytes, static_cast<uint8_t>(IFTODT(inode->mode)), {}};
+        dirent64 entry{1, next->first, bytes, DT_UNKNOWN, {}};
+        if (inode != nullptr) {
+            entry.d_ino = inode->number;
+            entry.d_type = static_cast<uint8_t>(IFTODT(inode->mode));
+        }
         name.copy(entry.d_name, name.size());
         std::memcpy(&to[used], &entry, bytes);
         used += bytes;

@@ -23,6 +23,10 @@ class RegularFile final : public OpenFile {
         return files_.status_of(*inode_);
     }
     bool has_positions() const override { return true; }
+    // Begins a sync of this many bytes at the end of the last write, and returns its number.
+    uint64_t sync_last_write(uint64_t bytes) {
+        return files_.begin_sync_of({{inode_, written_end_ - bytes, written_end_}});
+    }
     const InodeRef& inode() const { return inode_; }
 
  private:
@@ -39,6 +43,7 @@ class RegularFile final : public OpenFile {
     FileSystem& files_;
     const InodeRef inode_;
     int64_t position_ = 0;  // in a folder: the rank of the last name that was listed
+    uint64_t written_end_ = 0;
 };
 
 }  // namespace wavetank

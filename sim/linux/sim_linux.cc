@@ -1,19 +1,15 @@
 #include "sim/linux/sim_linux.h"
 
 #include <fcntl.h>
-#include <netinet/in.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "sim/linux/epoll.h"
-#include "sim/linux/socket.h"
 
 namespace wavetank {
 namespace {
-
-constexpr int kSocketTypeBits = 0xf;
 
 // Replaces a call by the more general one that Linux has for the same job.
 void generalize(SystemCall& call) {
@@ -27,9 +23,10 @@ void generalize(SystemCall& call) {
 #ifdef SYS_open  // newer architectures lack these
         case SYS_open: return as(SYS_openat, {AT_FDCWD, a, b, c});
         case SYS_creat: return as(SYS_openat, {AT_FDCWD, a, O_CREAT | O_WRONLY | O_TRUNC, b});
-        case SYS_stat:
-        case SYS_lstat: return as(SYS_newfstatat, {AT_FDCWD, a, b});
-        case SYS_access: return as(SYS_faccessat, {AT_FDCWD, a, b});
+        case SYS_stat: return as(SYS_newfstatat, {AT_FDCWD, a, b});
+        case SYS_lstat: return as(SYS_newfstatat, {AT_FDCWD, a, b, AT_SYMLINK_NOFOLLOW});
+        case SYS_access: return as(SYS_faccessat2, {AT_FDCWD, a, b});
+        case SYS_symlink: return as(SYS_symlinkat, {a, AT_FDCWD, b});
         case SYS_mkdir: return as(SYS_mkdirat, {AT_FDCWD, a, b});
         case SYS_rmdir: return as(SYS_unlinkat, {AT_FDCWD, a, AT_REMOVEDIR});
         case SYS_unlink: return as(SYS_unlinkat, {AT_FDCWD, a});
@@ -37,16 +34,16 @@ void generalize(SystemCall& call) {
         case SYS_link: return as(SYS_linkat, {AT_FDCWD, a, AT_FDCWD, b});
         case SYS_readlink: return as(SYS_readlinkat, {AT_FDCWD, a, b, c});
         case SYS_chmod: return as(SYS_fchmodat, {AT_FDCWD, a, b});
-        case SYS_chown:
-        case SYS_lchown: return as(SYS_faccessat, {AT_FDCWD, a});
+        case SYS_chown: return as(SYS_faccessat2, {AT_FDCWD, a});
+        case SYS_lchown: return as(SYS_faccessat2, {AT_FDCWD, a, 0, AT_SYMLINK_NOFOLLOW});
         case SYS_pipe: return as(SYS_pipe2, {a});
         case SYS_eventfd: return as(SYS_eventfd2, {a});
         case SYS_epoll_create: return as(SYS_epoll_create1, {});
         case SYS_epoll_wait: return as(SYS_epoll_pwait, {a, b, c, d});
 #endif
         case SYS_renameat: return as(SYS_renameat2, {a, b, c, d});
-        case SYS_faccessat2:
-        case SYS_fchownat: return as(SYS_faccessat, {a, b});
+        case SYS_faccessat: return as(SYS_faccessat2, {a, b});
+        case SYS_fchownat: return as(SYS_faccessat2, {a, b, 0, e});
         case SYS_dup: return as(SYS_fcntl, {a, F_DUPFD});
         case SYS_accept: return as(SYS_accept4, {a, b, c});
         case SYS_fdatasync: return as(SYS_fsync, {a});
@@ -63,6 +60,14 @@ std::string name_of_system_call(long number) {
         {-1, ""}};
     const auto* found = std::ranges::find(kNames, number, &std::pair<long, const char*>::first);
     return found == std::end(kNames) ? std::to_string(number) : found->second;
+}
+
+bool raises_sigpipe(const SystemCall& call, long result) {
+    if (result != -EPIPE) return false;
+    const int flags = call.number == SYS_sendmsg                                 ? call.integer(2)
+                      : call.number == SYS_sendto || call.number == SYS_sendmmsg ? call.integer(3)
+                                                                                 : 0;
+    return (flags & MSG_NOSIGNAL) == 0;
 }
 
 SimLinux::SimLinux(LinuxHost& host, FileSystem& files, TcpDirectory& directory)
@@ -92,7 +97,7 @@ long SimLinux::carry_out(SystemCall& call) {
         case SYS_socketpair:
             return open_socket(call);
         case SYS_pipe2:
-            return open_pair(call.pointer<int>(0), call.integer(1), false);
+            return open_pipe(call);
         case SYS_eventfd2:
         case SYS_signalfd4:
         case SYS_timerfd_create:
@@ -115,6 +120,12 @@ long SimLinux::carry_out(SystemCall& call) {
         case SYS_io_submit:
         case SYS_io_getevents:
             return on_aio(call);
+        case kMirrorOfFile: {
+            const auto* file = dynamic_cast<RegularFile*>(file_at(call.arguments[0]));
+            return file != nullptr && file->inode()->mirror >= 0 ? file->inode()->mirror : -EBADF;
+        }
+        case kRoomForWrite:
+            return file_at(call.arguments[0]) == nullptr ? 0 : file_at(call.arguments[0])->room();
         case SYS_sync:
         case SYS_syncfs:
             call.sync = files_.begin_sync(nullptr);
@@ -125,6 +136,7 @@ long SimLinux::carry_out(SystemCall& call) {
     if (const std::optional<long> result = carry_out_descriptor(call)) return *result;
     if (const std::optional<long> result = carry_out_wait(call)) return *result;
     if (const std::optional<long> result = carry_out_path(call)) return *result;
+    if (const std::optional<long> result = carry_out_clock(call)) return *result;
     return carry_out_for_process(call);
 }
 
@@ -140,8 +152,7 @@ bool SimLinux::receive(uint32_t from, std::string_view message) {
     return tcp_.receive(from, message);
 }
 
-void SimLinux::on_synced(bool fails, CrashRule rule) {
-    const uint64_t sync = files_.end_sync(fails, rule);
+void SimLinux::on_synced(uint64_t sync, bool fails) {
     if (const auto request = aio_requests_.extract(sync)) {
         if (fails) request.mapped().event.res = -EIO;
         return complete(request.mapped());
@@ -154,6 +165,7 @@ void SimLinux::on_time() {
     const Instant now = host_.now();
     tcp_.on_time(now);
     for (TimerFile* timer : timers_) timer->on_time(now);
+    if (std::exchange(wall_step_, host_.wall_step()) != host_.wall_step()) host_.wake(&wall_step_);
 }
 
 Tcp::Traffic SimLinux::end_event() {
@@ -193,8 +205,9 @@ long SimLinux::open_in_memory(SystemCall& call) {
             if (call.integer(0) >= 0) return call.integer(0);
             return add(std::make_shared<EventCounter>(host_, 0, call.integer(3)), call.integer(3));
         case SYS_timerfd_create: {
-            const Duration ahead =
-                call.integer(0) == CLOCK_REALTIME ? options_.wall_ahead : Duration();
+            const auto ahead = call.integer(0) == CLOCK_REALTIME
+                                   ? std::optional(options_.wall_ahead)
+                                   : std::nullopt;
             return add(std::make_shared<TimerFile>(host_, options, ahead, timers_), options);
         }
         case SYS_memfd_create:
@@ -206,30 +219,17 @@ long SimLinux::open_in_memory(SystemCall& call) {
     }
 }
 
-long SimLinux::open_socket(SystemCall& call) {
-    const int family = call.integer(0);
-    const int type = call.integer(1);
-    const bool is_pair = call.number == SYS_socketpair;
-    if (is_pair ? family != AF_UNIX : family != AF_INET && family != AF_INET6) {
-        return call.not_simulated("opens a socket that is not for IP, such as a Unix socket");
-    }
-    if ((type & kSocketTypeBits) != SOCK_STREAM) {
-        return call.not_simulated("opens a socket that is not for TCP, such as one for UDP or DNS");
-    }
-    if (is_pair) return open_pair(call.pointer<int>(3), type, true);
-    if (call.integer(2) != 0 && call.integer(2) != IPPROTO_TCP) return -EPROTONOSUPPORT;
-    return add(std::make_shared<TcpSocket>(host_, tcp_, family, type), type);
+long SimLinux::add_pair(const std::array<FileRef, 2>& ends, int open_flags, int* descriptors) {
+    descriptors[0] = static_cast<int>(add(ends[0], open_flags));
+    descriptors[1] = static_cast<int>(add(ends[1], open_flags));
+    return std::min(descriptors[1], 0);
 }
 
-long SimLinux::open_pair(int* descriptors, int options, bool of_sockets) {
-    const auto make = [&](int access, PipeEnd* peer) {
-        return std::make_shared<PipeEnd>(
-            host_, (of_sockets ? O_RDWR : access) | (options & O_NONBLOCK), peer);
-    };
-    const std::shared_ptr<PipeEnd> first = make(O_RDONLY, nullptr);
-    descriptors[0] = static_cast<int>(add(first, options));
-    descriptors[1] = static_cast<int>(add(make(O_WRONLY, first.get()), options));
-    return std::min(descriptors[1], 0);
+long SimLinux::open_pipe(const SystemCall& call) {
+    const int options = call.integer(1) & O_NONBLOCK;
+    const auto first = std::make_shared<PipeEnd>(host_, O_RDONLY | options, nullptr);
+    return add_pair({first, std::make_shared<PipeEnd>(host_, O_WRONLY | options, first.get())},
+                    call.integer(1), call.pointer<int>(0));
 }
 
 }  // namespace wavetank

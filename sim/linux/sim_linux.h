@@ -1,4 +1,4 @@
-// Linux as one start of a simulated server sees it: descriptors, epoll, timers, TCP, files and
+// Linux as one start of a simulated server sees it: descriptors, epoll, timers, sockets, files and
 // folders, addressed by the numbers of their system calls. It never blocks, and knows no threads.
 //
 // Each call is simulated truly, or is harmless, or returns kCallNotSimulated. Only memory is
@@ -21,8 +21,11 @@
 #include "sim/linux/mappings.h"
 #include "sim/linux/system_call.h"
 #include "sim/linux/tcp.h"
+#include "sim/linux/unix_socket.h"
 
 namespace wavetank {
+
+class QuerySocket;
 
 // "openat"; the number if it has no name.
 std::string name_of_system_call(long number);
@@ -40,12 +43,19 @@ class SimLinux {
 
     // Requires a message that begins with kTcpMessage. Returns true if it has data.
     bool receive(uint32_t from, std::string_view message);
-    void on_synced(bool fails, CrashRule rule);
+    // FileSystem::end_sync has returned this number.
+    void on_synced(uint64_t sync, bool fails);
     // The host calls this when next_timer() has come, and may do so earlier.
     void on_time();
     // The host calls this at the end of each event.
     Tcp::Traffic end_event();
     Instant next_timer() const;
+    // Also if it is idle, and sends nothing.
+    bool has_connection_to(uint32_t server) const { return tcp_.has_connection_to(server); }
+    // The process dies, but its machine keeps running. Returns the messages with which the kernel
+    // closes its connections. The host sends them, destroys this object, and then calls
+    // FileSystem::end_process. For a power cut, it only destroys this, and calls FileSystem::crash.
+    std::vector<Tcp::Message> end_process() { return tcp_.end_process(); }
 
  private:
     static constexpr int kDescriptorsMax = 65536;
@@ -61,9 +71,11 @@ class SimLinux {
     OpenFile* file_at(long descriptor) const;
     long add(FileRef file, int open_flags, int lowest = 0);
     long open_in_memory(SystemCall& call);
-    long open_socket(SystemCall& call);
-    long open_pair(int* descriptors, int options, bool of_sockets);
+    long add_pair(const std::array<FileRef, 2>& ends, int open_flags, int* descriptors);
+    long open_pipe(const SystemCall& call);
 
+    // The following files are in calls/.
+    //
     // descriptor_calls.cc
     std::optional<long> carry_out_descriptor(SystemCall& call);
     long on_descriptor(SystemCall& call, OpenFile& file);
@@ -74,14 +86,22 @@ class SimLinux {
         int64_t at = -1;
         int flags = 0;  // MSG_*
         bool syncs = false;
+        std::string_view receiver = {};  // the address of a datagram
     };
     long transfer(SystemCall& call, OpenFile& file, const Transfer& how);
     long copy_between(SystemCall& call, OpenFile& first);
     long unless_blocking(SystemCall& call, OpenFile& file, Duration timeout, long result);
-    long on_socket(SystemCall& call, OpenFile& file);
     long control(SystemCall& call, OpenFile& file);
     long control_device(SystemCall& call, OpenFile& file);
     long duplicate(const SystemCall& call);
+
+    // socket_calls.cc
+    long open_socket(SystemCall& call);
+    long on_socket(SystemCall& call, OpenFile& file);
+    long use_unix_address(SystemCall& call, UnixSocket& socket);
+    long transfer_on_socket(SystemCall& call, OpenFile& file, Transfer how);
+    long transfer_datagram(SystemCall& call, QuerySocket& socket, const Transfer& how);
+    long send_first_message(SystemCall& call, OpenFile& file);
 
     // waiting_calls.cc
     long wait_at_most(SystemCall& call, const void* object, std::optional<Duration> timeout);
@@ -90,20 +110,42 @@ class SimLinux {
     long select(SystemCall& call, std::optional<Duration> timeout);
     std::optional<long> carry_out_wait(SystemCall& call);
 
-    // path_calls.cc
+    // path_walk.cc
     struct Place {
         FolderEntry entry;  // the name is "." or ".." if the path ends so
         InodeRef inode;     // null if there is none
         long error = 0;
         bool ends_with_slash = false;
     };
-    Place find(int folder, std::string_view path, bool may_be_real = false);
-    InodeRef copy_of_real(std::string_view path);
+    enum class Follow : uint8_t {
+        Never,
+        BeforeSlash,
+        UnlessSlash,
+        Always
+    };  // a link at the end of a path
+    // The error may be kCallNotSimulated.
+    Place find(SystemCall& call, int folder, std::string_view path, Follow follow);
+    Place walk(SystemCall& call, InodeRef from, std::string_view path, Follow follow,
+               int& links_left);
+    Place follow_link(SystemCall& call, const Place& link, Follow follow, int& links_left);
+    Place look_in(SystemCall& call, const InodeRef& folder, std::string_view name);
+
+    // machine_files.cc
+    long look_on_machine(SystemCall& call, Inode& folder, const std::string& name);
+    void fill_kernel_folder(Inode& folder);
+    std::string path_of_kernel(const Inode& folder, std::string_view name) const;
+    std::string text_of_kernel(std::string_view path);
+    std::string target_of_descriptor(int descriptor) const;
+
+    // path_calls.cc
     std::optional<long> carry_out_path(SystemCall& call);
     long on_inode(SystemCall& call, Inode& inode, std::size_t argument);
+    long on_path(SystemCall& call, int folder, std::size_t path);
+    long make_name(SystemCall& call);
     long open(SystemCall& call);
+    long open_nameless(SystemCall& call);
     long create(const Place& place, const InodeRef& inode);
-    long remove(const SystemCall& call);
+    long remove(SystemCall& call);
     long rename(SystemCall& call);
 
     // kernel_aio.cc
@@ -120,6 +162,10 @@ class SimLinux {
     long submit(SystemCall& call, AioContext& context, const iocb& request);
     void complete(const AioRequest& request);
 
+    // clock_calls.cc
+    std::optional<Instant> time_on(int clock);
+    std::optional<long> carry_out_clock(SystemCall& call);
+
     // process_queries.cc
     long carry_out_for_process(SystemCall& call);
 
@@ -129,10 +175,12 @@ class SimLinux {
     Tcp tcp_;
     Mappings mappings_;
     std::vector<TimerFile*> timers_;
+    Duration wall_step_;  // as on_time has last seen it; sleepers on the wall clock wait for this
     InodeRef working_folder_;
     mode_t umask_ = 022;
     std::map<uint64_t, long> ended_syncs_;  // with results that no call has returned yet
     std::list<AioContext> aio_contexts_;
+    UnixSocket::Table unix_sockets_{options_.process()};
     // These own open files, whose destructors use the members above.
     std::map<uint64_t, AioRequest> aio_requests_;            // by the sync that they wait for
     std::map<const SystemCall*, FileRef> files_of_waiting_;  // its order has no effect

@@ -2,22 +2,16 @@
 // the addresses that stand for those of IPv4, and with "::" and "::1".
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
 
-#include "sim/linux/open_file.h"
+#include "sim/linux/any_socket.h"
 #include "sim/linux/tcp.h"
 
 namespace wavetank {
 
-// Ends each message about an address that is not simulated.
-inline constexpr std::string_view kAddressesOfServers =
-    "; a server is 127.0.0.1 with a port of its own, or server2 or 10.0.0.2 with any port";
-
-class TcpSocket final : public OpenFile {
+class TcpSocket final : public AnySocket {
  public:
     TcpSocket(LinuxHost& host, Tcp& tcp, int family, int type);
     ~TcpSocket() override;
@@ -28,30 +22,34 @@ class TcpSocket final : public OpenFile {
     long control(SystemCall& call) override;
     uint32_t events() const override;
     long unread() const override;
-    bool is_socket() const override { return true; }
+    long room() const override;
     long unsent() const { return end_ == nullptr ? 0 : end_->unacknowledged.size(); }
-    // accept4(2), but the caller gives the new socket its descriptor.
-    long accept(const SystemCall& call, std::shared_ptr<OpenFile>& accepted);
+    long accept(int open_flags, std::shared_ptr<AnySocket>& accepted) override;
+    std::string own_name() const override { return raw_address(local_, family()); }
+    std::string peer_name() const override {
+        return end_ == nullptr ? "" : raw_address(end_->remote, family());
+    }
+    bool is_connected() const override {
+        return end_ != nullptr && !end_->is_connecting() && !end_->is_broken();
+    }
 
  private:
     long bind(TcpAddress address);
     long listen();
     long connect(SystemCall& call, TcpAddress address);
     long shut_down(int how);
-    long set_option(const SystemCall& call);
-    long get_option(const SystemCall& call);
-    template <class Value = int>
-    Value option(int level, int name) const;
-    long tell(const SystemCall& call, TcpAddress address) const;
+    int64_t default_buffer_bytes() const override { return tcp_.options().socket_buffer_bytes; }
+    void on_option() override;
+    std::optional<std::string> own_option(OptionName name) override;
     void attach(Tcp::EndRef end);
+    int keepalive_option(int name) const;
+    Tcp::Settings settings() const;
 
     Tcp& tcp_;
-    const int family_;
     TcpAddress local_;
     std::optional<Tcp::Listener> listener_;
     Tcp::EndRef end_;
-    bool connects_ = false;                               // no connect has returned its end yet
-    std::map<std::pair<int, int>, std::string> options_;  // as they were set
+    bool connects_ = false;  // no connect has returned its end yet
 };
 
 }  // namespace wavetank

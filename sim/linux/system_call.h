@@ -16,6 +16,12 @@ class OpenFile;
 inline constexpr long kCallWaits = -5000;
 inline constexpr long kCallNotSimulated = -5001;
 
+// These two are no calls of Linux. Their argument is a descriptor, and they change nothing.
+// Returns the real descriptor through which its file is mapped (Inode::mirror), or -EBADF.
+inline constexpr long kMirrorOfFile = -10;
+// Returns how many bytes a write to this connection or pipe would take at once; otherwise zero.
+inline constexpr long kRoomForWrite = -11;
+
 // A call that waits is made again with the same object, which has its progress. That object owns
 // nothing meanwhile, so a crash may abandon it.
 struct SystemCall {
@@ -52,6 +58,9 @@ struct SystemCall {
     }
 };
 
+// True if Linux also sends SIGPIPE to the thread whose call has ended with this result.
+bool raises_sigpipe(const SystemCall& call, long result);
+
 // None of these functions may call the simulated Linux.
 class LinuxHost {
  public:
@@ -59,8 +68,11 @@ class LinuxHost {
 
     // CLOCK_MONOTONIC. All instants of the simulated Linux are on this clock.
     virtual Instant now() = 0;
-    // The same, unless the server's runtime has a clock of its own.
-    virtual Instant now_for_files() { return now(); }
+    // The sum of the steps of the wall clock: CLOCK_REALTIME is now() + LinuxOptions::wall_ahead +
+    // wall_step(). After a step, the host calls SimLinux::on_time.
+    virtual Duration wall_step() { return {}; }
+    // CLOCK_REALTIME minus `wall_ahead`. The server's runtime may have a clock of its own.
+    virtual Instant now_for_files() { return now() + wall_step(); }
     virtual uint64_t draw() = 0;
     // The message may be lost, late, repeated or out of order.
     virtual void send(uint32_t server, std::string_view message) = 0;
@@ -74,26 +86,33 @@ class LinuxHost {
     // The errno with which the disk refuses this, or zero.
     virtual int disk_error(DiskAccess access, uint64_t bytes) = 0;
     virtual bool is_disk_full() = 0;
-    // The host later calls SimLinux::on_synced, once for each sync, in their order.
+    // The host later calls FileSystem::end_sync and SimLinux::on_synced, for each sync in its
+    // order.
     virtual void begin_sync() = 0;
-};
-
-struct LinuxOptions {
-    uint32_t server = 0;
-    uint64_t seed = 0;
-    Duration wall_ahead;  // CLOCK_REALTIME minus CLOCK_MONOTONIC
-    // TCP's timers follow these, so that a healed network soon works again.
-    Duration heartbeat_interval;
-    Duration election_timeout_min;
-    Duration election_timeout_max;
-    // Any sync also stores all earlier creations, renames and removals, as it does in ext4.
-    bool syncs_cover_all_names = false;
-    // A crash leaves the addresses of mappings reserved, for a runtime that outlives its servers.
-    bool keeps_addresses = false;
 };
 
 // No real process or thread has such an id, so a signal to a simulated one reaches nobody.
 inline constexpr int kIdsOfLinux = 1 << 22;
+
+struct LinuxOptions {
+    uint32_t server = 0;
+    uint64_t seed = 0;
+    Duration wall_ahead;  // CLOCK_REALTIME minus CLOCK_MONOTONIC, before any step
+    // TCP's timers follow these, so that a healed network soon works again.
+    Duration heartbeat_interval;
+    Duration election_timeout_min;
+    Duration election_timeout_max;
+    // What ext4 promises: any sync also stores all earlier creations, renames and removals; a crash
+    // keeps these in their order; and a rename that replaces a file survives only with its data.
+    bool syncs_cover_all_names = false;
+    // A crash leaves the addresses of mappings reserved, for a runtime that outlives its servers.
+    bool keeps_addresses = false;
+    // Of a TCP socket, in each direction, unless the server sets SO_SNDBUF or SO_RCVBUF.
+    int64_t socket_buffer_bytes = 1 << 20;
+
+    int process() const { return kIdsOfLinux + static_cast<int>(server); }
+};
+
 // Of each server and its files. Permissions forbid nothing.
 inline constexpr uint32_t kSimulatedUser = 1000;
 

@@ -10,8 +10,7 @@ namespace {
 constexpr int64_t kSegmentBytes = 32 << 10;
 // These are sent again after a timeout. The link may only be slow, so they are few.
 constexpr int64_t kTrialBytes = 1 << 10;
-constexpr std::size_t kProbesMax = 64;  // in one message
-constexpr Duration kSilenceMax = seconds(120);
+constexpr std::size_t kEndsScannedMax = 64;
 constexpr uint32_t kTimeoutsOfSilentPeer = 4;
 
 void notify_socket(const Tcp::End& end, uint32_t events = UINT32_MAX) {
@@ -25,10 +24,45 @@ int error_of_reset(const Tcp::End& end) {
 }
 
 int64_t own_window_end(const Tcp::End& end) {
-    return end.received - end.unread.size() + Tcp::kBufferBytes;
+    return std::max(end.advertised_end,
+                    end.received - end.unread.size() + end.settings.receive_buffer_bytes);
+}
+
+// Data may also wait for a closed window, whose opening can be lost.
+bool awaits_answer(const Tcp::End& end) {
+    return end.theirs == 0 || end.is_half_open || end.unacknowledged.size() > 0;
+}
+
+// How long Linux retransmits, with the default numbers of retries in tcp(7).
+Duration patience_of(const Tcp::End& end) {
+    if (end.settings.user_timeout > Duration()) return end.settings.user_timeout;
+    return seconds(end.theirs == 0 ? 127 : end.is_half_open ? 63 : end.is_closed ? 102 : 924);
+}
+
+Instant next_probe_of(const Tcp::End& end) {
+    if (end.settings.keepalive_idle == Duration()) return Instant::never();
+    return end.probes == 0 ? end.heard_at + end.settings.keepalive_idle
+                           : end.probed_at + end.settings.keepalive_interval;
 }
 
 }  // namespace
+
+Tcp::Tcp(LinuxHost& host, const LinuxOptions& options, TcpDirectory& directory)
+    : host_(host), options_(options), directory_(directory) {
+    for (const TcpOrphan& orphan : std::exchange(directory.orphans[options.server], {})) {
+        const auto end = std::make_shared<End>();
+        end->link = &link_to(orphan.peer);
+        end->ours = orphan.ours;
+        end->theirs = orphan.theirs;
+        end->acknowledged = orphan.acknowledged;
+        end->sent = end->window_end = orphan.acknowledged + 1;
+        end->received = orphan.received;
+        end->only_resets = orphan.resets;
+        end->is_closed = true;
+        end->link->ends[end->ours] = end;
+        end_stream(end);
+    }
+}
 
 uint32_t Tcp::End::events() const {
     if (is_connecting()) return 0;
@@ -37,7 +71,7 @@ uint32_t Tcp::End::events() const {
     uint32_t events = 0;
     if (unread.size() > 0) events |= EPOLLIN;
     if (has_read_all) events |= EPOLLIN | EPOLLRDHUP;
-    if (has_written_all || unacknowledged.size() < kBufferBytes) events |= EPOLLOUT;
+    if (has_written_all || room() > 0) events |= EPOLLOUT;
     if (has_read_all && has_written_all) events |= EPOLLHUP;
     if (error != 0) events |= EPOLLERR;
     return events;
@@ -92,22 +126,28 @@ Tcp::Listener* Tcp::listener_at(TcpAddress address) const {
 
 // --- The calls of a socket ---
 
-Tcp::EndRef Tcp::connect(TcpAddress from, TcpAddress to) {
+Tcp::EndRef Tcp::connect(TcpAddress from, TcpAddress to, const Settings& settings) {
     if (to.ip == 0) to.ip = TcpAddress::kLoopback;
     const uint32_t server = server_at(to);
     if (server == 0) return nullptr;
     if (from.port == 0) from.port = free_port();
-    if (from.ip == 0)
-        from.ip = to.is_local() ? TcpAddress::kLoopback : TcpAddress::kServers + options_.server;
-    auto end = std::make_shared<End>(End{.local = from, .remote = to});
+    if (from.ip == 0) from.ip = own_ip_towards(to);
+    auto end = std::make_shared<End>(End{.local = from, .remote = to, .settings = settings});
     join(end, link_to(server));
     return end;
+}
+
+void Tcp::configure(End& end, const Settings& settings) {
+    end.settings = settings;
+    if (!end.is_broken()) end.link->probe_at = std::min(end.link->probe_at, next_probe_of(end));
+    if (end.room() > 0 && end.unacknowledged.size() > 0) notify_socket(end, EPOLLOUT);
 }
 
 long Tcp::read(const EndRef& end, std::span<char> to, bool peeks) {
     if (end->unread.size() > 0) {
         const long count = end->unread.take(to, peeks);
-        if (own_window_end(*end) >= end->advertised_end + kBufferBytes / 2) touch(end);
+        if (own_window_end(*end) >= end->advertised_end + end->settings.receive_buffer_bytes / 2)
+            touch(end);
         return count;
     }
     if (end->is_at_end()) return 0;
@@ -118,11 +158,11 @@ long Tcp::read(const EndRef& end, std::span<char> to, bool peeks) {
 long Tcp::write(const EndRef& end, std::string_view bytes) {
     if (end->error != 0) return -std::exchange(end->error, 0);
     if (end->is_broken() || end->has_ended) return -EPIPE;
-    const auto room = static_cast<std::size_t>(kBufferBytes - end->unacknowledged.size());
-    if (room == 0 || end->is_connecting()) return -EAGAIN;
-    bytes = bytes.substr(0, room);
+    if (end->room() <= 0 || end->is_connecting()) return -EAGAIN;
+    bytes = bytes.substr(0, static_cast<std::size_t>(end->room()));
     end->unacknowledged.push(bytes);
-    touch(end);
+    // No message reaches a server that is down, so this stands for the reset from its kernel.
+    end->peer_has_died ? leave(end, EPIPE) : touch(end);
     return std::ssize(bytes);
 }
 
@@ -153,11 +193,8 @@ Tcp::Link& Tcp::link_to(uint32_t peer) {
 void Tcp::join(const EndRef& end, Link& link) {
     end->link = &link;
     end->ours = ++directory_.ends;
-    end->born_at = host_.now();
+    end->heard_at = host_.now();
     link.ends[end->ours] = end;
-    if (&link != own_link_) {
-        link.probe_at = std::min(link.probe_at, end->born_at + options_.election_timeout_max);
-    }
     touch(end);
 }
 
@@ -209,6 +246,10 @@ void Tcp::put(End& end, int64_t flags, int64_t from, int64_t until) {
         segment.flags = TcpSegment::Syn;
         segment.sequence = end.local.packed();
         segment.sent = end.remote.packed();
+    } else if (end.only_resets) {
+        segment = {.flags = TcpSegment::Reset | TcpSegment::Retransmitted,
+                   .to = end.theirs,
+                   .from = end.ours};
     } else if (end.has_ended && from < until &&
                until == end.acknowledged + end.unacknowledged.size()) {
         segment.flags |= TcpSegment::Fin;
@@ -216,7 +257,6 @@ void Tcp::put(End& end, int64_t flags, int64_t from, int64_t until) {
     }
     if (std::exchange(end.has_gap, false)) segment.flags |= TcpSegment::HasGap;
     end.advertised_end = segment.window_end;
-    end.spoke_at = host_.now();
     add(*end.link, segment);
 }
 
@@ -230,11 +270,10 @@ bool Tcp::send_new(End& end) {
         const bool begins_write = std::exchange(end.ends_at_write, end.sent == written);
         put(end, begins_write ? int64_t{TcpSegment::BeginsWrite} : 0, from, end.sent);
     } while (end.sent < stop);
-    const bool awaits = end.sent > end.acknowledged || end.theirs == 0;
-    if (awaits && end.retransmit_at == Instant::never() && end.link != own_link_) {
-        end.waits_since = end.spoke_at;
+    if (awaits_answer(end) && end.retransmit_at == Instant::never() && end.link != own_link_) {
+        end.waits_since = host_.now();
         end.retransmit_timeout = options_.heartbeat_interval;
-        end.retransmit_at = end.spoke_at + end.retransmit_timeout;
+        end.retransmit_at = end.waits_since + end.retransmit_timeout;
         end.link->retransmit_at = std::min(end.link->retransmit_at, end.retransmit_at);
     }
     return has_data;
@@ -263,8 +302,7 @@ void Tcp::retransmit(Link& link, Instant now) {
     for (auto next = link.ends.begin(); next != link.ends.end();) {
         const EndRef end = next++->second;
         const bool is_due = end->retransmit_at <= now;
-        if (is_due && end->user_timeout > Duration() &&
-            now - end->waits_since >= end->user_timeout) {
+        if (is_due && now - end->waits_since >= patience_of(*end)) {
             leave(end, ETIMEDOUT);
             continue;
         }
@@ -282,26 +320,31 @@ void Tcp::retransmit(Link& link, Instant now) {
     if (has_retransmitted) ++link.timeouts;
 }
 
-// An idle connection repeats its acknowledgement. So it learns of the peer's restart, and the peer
-// learns of an open window.
+// Keepalive, as tcp(7) describes it. It pauses while data waits for its acknowledgement.
 void Tcp::probe(Link& link, Instant now) {
-    const Duration interval = options_.election_timeout_max;
-    link.probe_at = link.ends.empty() ? Instant::never() : now + interval;
-    for (std::size_t left = std::min(link.ends.size(), kProbesMax); left > 0; --left) {
-        auto next = link.ends.upper_bound(link.last_probed);
-        if (next == link.ends.end()) next = link.ends.begin();
-        const EndRef end = next->second;
-        link.last_probed = end->ours;
-        if (now - link.heard_at > kSilenceMax && now - end->born_at > kSilenceMax) {
-            leave(end, ETIMEDOUT);
-        } else if (end->retransmit_at == Instant::never() && now - end->spoke_at >= interval / 2 &&
-                   (!end->is_at_end() || end->unacknowledged.size() > 0)) {
-            // A peer that has closed in order would answer with a reset.
-            touch(end);
+    link.probe_at = Instant::never();
+    for (auto next = link.ends.begin(); next != link.ends.end() && &link != own_link_;) {
+        const EndRef end = next++->second;
+        const Settings& settings = end->settings;
+        if (next_probe_of(*end) <= now && awaits_answer(*end)) {
+            end->heard_at = now;
+            end->probes = 0;
+        } else if (next_probe_of(*end) <= now) {
+            const bool gives_up =
+                settings.user_timeout > Duration()
+                    ? end->probes > 0 && now - end->heard_at >= settings.user_timeout
+                    : end->probes >= settings.keepalive_probes;
+            if (gives_up) {
+                add(link, {.flags = TcpSegment::Reset, .to = end->theirs, .from = end->ours});
+                leave(end, ETIMEDOUT);
+                continue;
+            }
+            put(*end, TcpSegment::Retransmitted, end->sent, end->sent);
+            end->probed_at = now;
+            ++end->probes;
         }
+        link.probe_at = std::min(link.probe_at, next_probe_of(*end));
     }
-    // The end that the timer of a silent link waited for may be gone.
-    if (link.timeouts > 0 && link.retransmit_at == Instant::never()) link.retransmit_at = now;
 }
 
 bool Tcp::deliver_to_itself() {
@@ -338,11 +381,38 @@ Instant Tcp::next_timer() const {
     return next;
 }
 
+// The data of a dead process is never sent again, so only a connection without any ends in order.
+std::vector<Tcp::Message> Tcp::end_process() {
+    std::vector<Message> messages;
+    for (const auto& [peer, link] : links_) {
+        if (&link == own_link_) continue;
+        std::string bytes(1, kTcpMessage);
+        for (const auto& [number, end] : link.ends) {
+            const bool has_data =
+                end->unread.size() > 0 || end->unacknowledged.size() > (end->has_ended ? 1 : 0);
+            const bool was_in_backlog = end->socket == nullptr && !end->is_closed;
+            const bool resets =
+                has_data || was_in_backlog || end->settings.resets_at_close || end->only_resets;
+            const bool has_sent_end = end->has_ended && end->unacknowledged.size() == 0;
+            if (end->theirs == 0 || (has_sent_end && !resets)) continue;
+            const TcpSegment last{.flags = resets ? int64_t{TcpSegment::Reset}
+                                                  : TcpSegment::Fin | TcpSegment::OfDeadProcess,
+                                  .to = end->theirs,
+                                  .from = end->ours,
+                                  .sequence = end->acknowledged};
+            last.append_to(bytes);
+            directory_.orphans[options_.server].push_back(
+                {peer, end->ours, end->theirs, end->acknowledged, end->received, resets});
+        }
+        if (bytes.size() > 1) messages.push_back({peer, std::move(bytes)});
+    }
+    return messages;
+}
+
 // --- Receiving ---
 
 bool Tcp::receive(uint32_t from, std::string_view message) {
     Link& link = link_to(from);
-    link.heard_at = host_.now();
     bool has_data = false;
     for (std::string_view rest = message.substr(1); !rest.empty();) {
         const TcpSegment segment = TcpSegment::take_from(rest);
@@ -351,14 +421,16 @@ bool Tcp::receive(uint32_t from, std::string_view message) {
         const auto found = link.ends.find(segment.to);
         const EndRef end = found == link.ends.end() ? nullptr : found->second;
         const bool is_known = end != nullptr && (end->theirs == segment.from || end->theirs == 0);
-        if (is_known && segment.has(TcpSegment::Reset)) {
+        if (is_known && !segment.has(TcpSegment::Reset)) {
+            if (!end->only_resets) receive(end, segment);
+            continue;
+        }
+        if (is_known) {
             on_answer(link);
             leave(end, error_of_reset(*end));
-        } else if (is_known) {
-            receive(end, segment);
-        } else if (!segment.has(TcpSegment::Reset)) {
-            add(link, {.flags = TcpSegment::Reset, .to = segment.from, .from = segment.to});
         }
+        if (segment.flags != TcpSegment::Reset)
+            add(link, {.flags = TcpSegment::Reset, .to = segment.from, .from = segment.to});
     }
     return has_data;
 }
@@ -373,9 +445,11 @@ bool Tcp::accept(Link& link, const TcpSegment& segment) {
         touch(known->second);
         return true;
     }
-    if (listener_at(TcpAddress::of(segment.sent)) == nullptr) return false;
+    const Listener* listener = listener_at(TcpAddress::of(segment.sent));
+    if (listener == nullptr) return false;
     const auto end = std::make_shared<End>(End{.local = TcpAddress::of(segment.sent),
                                                .remote = TcpAddress::of(segment.sequence),
+                                               .settings = listener->settings,
                                                .theirs = segment.from,
                                                .is_accepted = true,
                                                .is_half_open = true});
@@ -388,6 +462,12 @@ void Tcp::receive(const EndRef& end, const TcpSegment& segment) {
     const bool has_new_data =
         !segment.data.empty() && segment.sequence + std::ssize(segment.data) > end->received;
     if (end->is_closed && has_new_data) return abort(end);
+    end->heard_at = host_.now();
+    if (std::exchange(end->probes, 0) > 0)
+        end->link->probe_at = std::min(end->link->probe_at, next_probe_of(*end));
+    const bool answers_probe =
+        end->sent == end->acknowledged && end->retransmit_at != Instant::never();
+    if (segment.has(TcpSegment::Retransmitted)) touch(end);
     if (end->is_half_open) {
         Listener* listener = listener_at(end->local);
         if (listener == nullptr) return abort(end);
@@ -399,7 +479,7 @@ void Tcp::receive(const EndRef& end, const TcpSegment& segment) {
         if (end->sent == end->window_end) touch(end);
         end->window_end = segment.window_end;
     }
-    if (end->theirs == 0 || segment.received > end->acknowledged)
+    if (end->theirs == 0 || answers_probe || segment.received > end->acknowledged)
         take_acknowledgement(end, segment);
     if (!segment.is_bare_acknowledgement()) take_data(end, segment);
     if (!end->is_closed || end->unacknowledged.size() > 0) return;
@@ -413,23 +493,24 @@ void Tcp::take_acknowledgement(const EndRef& end, const TcpSegment& segment) {
     CHECK(segment.received <= end->sent);
     const bool is_new = std::exchange(end->theirs, segment.from) == 0;
     if (is_new) touch(end);
-    if (is_new || end->unacknowledged.size() >= kBufferBytes) notify_socket(*end, EPOLLOUT);
-    end->unacknowledged.drop(segment.received - end->acknowledged);
-    end->acknowledged = segment.received;
+    const int64_t count = std::max<int64_t>(segment.received - end->acknowledged, 0);
+    if (is_new || (count > 0 && end->room() <= 0)) notify_socket(*end, EPOLLOUT);
+    end->unacknowledged.drop(count);
+    end->acknowledged += count;
     Link& link = *end->link;
     on_answer(link);
-    if (end->acknowledged == end->sent || &link == own_link_) {
+    if (!awaits_answer(*end) || &link == own_link_) {
         end->retransmit_at = Instant::never();
         const auto is_idle = [](const auto& each) {
             return each.second->retransmit_at == Instant::never();
         };
-        if (link.ends.size() <= kProbesMax && std::ranges::all_of(link.ends, is_idle)) {
+        if (link.ends.size() <= kEndsScannedMax && std::ranges::all_of(link.ends, is_idle)) {
             link.retransmit_at = Instant::never();
         }
         return;
     }
     end->waits_since = host_.now();
-    end->retransmit_at = end->waits_since + end->retransmit_timeout;
+    if (count > 0 || is_new) end->retransmit_at = end->waits_since + end->retransmit_timeout;
     if (segment.has(TcpSegment::HasGap)) {
         put(*end, TcpSegment::Retransmitted, end->acknowledged,
             std::min(end->sent, end->acknowledged + kSegmentBytes));
@@ -439,6 +520,7 @@ void Tcp::take_acknowledgement(const EndRef& end, const TcpSegment& segment) {
 void Tcp::take_data(const EndRef& end, const TcpSegment& segment) {
     const int64_t before = end->received;
     const bool was_at_end = end->is_at_end();
+    end->peer_has_died |= segment.has(TcpSegment::OfDeadProcess);
     const auto take = [&](int64_t sequence, std::string_view data) {
         const auto known = static_cast<std::size_t>(end->received - sequence);
         if (known >= data.size()) return;

@@ -2,7 +2,8 @@
 // TCP, but not its timing: there is no congestion control, and its timers follow the scenario.
 //
 // What a server writes in one event leaves at the end of that event. A server that is down does not
-// answer. Idle connections repeat their acknowledgement, so a restarted server soon resets them.
+// answer. An idle connection is silent without keepalive, so it does not notice that its peer is
+// gone.
 #pragma once
 
 #include <deque>
@@ -16,17 +17,41 @@
 
 namespace wavetank {
 
+// A connection of a process that has died. The kernel still tries to close it.
+struct TcpOrphan {
+    uint32_t peer = 0;
+    int64_t ours = 0;
+    int64_t theirs = 0;
+    int64_t acknowledged = 0;
+    int64_t received = 0;
+    bool resets = false;
+};
+
 // What all servers of a run know.
 struct TcpDirectory {
     uint32_t servers = 0;
-    std::map<TcpAddress, std::set<uint32_t>> listeners;  // who has ever listened there
-    int64_t ends = 0;                                    // of connections, so far
-    uint32_t ports = 0;                                  // that were given out
+    std::map<TcpAddress, std::set<uint32_t>> listeners;       // who has ever listened there
+    int64_t ends = 0;                                         // of connections, so far
+    uint32_t ports = 0;                                       // that were given out
+    std::map<uint32_t, std::vector<TcpOrphan>> orphans = {};  // for the next start of each server
 };
 
 class Tcp {
  public:
-    static constexpr int64_t kBufferBytes = 1 << 20;  // in each direction
+    // What the options of a socket change.
+    struct Settings {
+        int64_t send_buffer_bytes = 0;
+        int64_t receive_buffer_bytes = 0;
+        Duration user_timeout = {};    // TCP_USER_TIMEOUT; zero: none
+        bool resets_at_close = false;  // SO_LINGER with the time zero
+        Duration keepalive_idle = {};  // zero: without SO_KEEPALIVE
+        Duration keepalive_interval = {};
+        int keepalive_probes = 0;
+    };
+    struct Message {
+        uint32_t server;
+        std::string bytes;
+    };
 
     struct Link;
     // One end of a connection. It outlives its socket until the peer has all of its data.
@@ -34,14 +59,15 @@ class Tcp {
         OpenFile* socket = nullptr;  // null before it is accepted, and after it is closed
         TcpAddress local;
         TcpAddress remote;
-        Duration user_timeout;  // TCP_USER_TIMEOUT; zero: none
-        int error = 0;          // why it has broken; only one call learns it
+        Settings settings;
+        int error = 0;  // why it has broken; only one call learns it
 
         bool is_connecting() const { return link != nullptr && theirs == 0; }
         bool is_broken() const { return link == nullptr; }
         bool is_at_end() const { return received + 1 == end; }
         bool is_finished() const { return is_at_end() && has_ended; }  // in both directions
         uint32_t events() const;
+        int64_t room() const { return settings.send_buffer_bytes - unacknowledged.size(); }
 
         Link* link = nullptr;
         int64_t ours = 0;
@@ -51,13 +77,15 @@ class Tcp {
         bool is_touched = false;    // it sends a segment at the end of this event
         bool was_asked = false;     // it is accepted, and has got data in this event
         bool is_closed = false;
-        Instant born_at;
-        Instant spoke_at;
+        bool only_resets = false;  // an orphan that repeats a reset until the peer returns one
+        Instant heard_at;
+        Instant probed_at;
+        int probes = 0;  // of keepalive, since `heard_at`
 
         ByteQueue unacknowledged;  // from `acknowledged` on, with one more byte if `has_ended`
         int64_t acknowledged = 0;
         int64_t sent = 0;
-        int64_t window_end = kBufferBytes;
+        int64_t window_end = 0;
         bool has_ended = false;     // nothing more is written
         bool ends_at_write = true;  // `sent` is where a write has begun
         Instant waits_since;        // for an acknowledgement
@@ -69,6 +97,7 @@ class Tcp {
         int64_t received = 0;
         int64_t end = 0;  // the sequence number behind the peer's end; zero if it is not known
         int64_t advertised_end = 0;
+        bool peer_has_died = false;
         bool stops_reading = false;
         bool has_gap = false;
     };
@@ -80,15 +109,14 @@ class Tcp {
         std::vector<EndRef> touched;
         std::string message;
         Instant retransmit_at = Instant::never();  // not later than that of any end
-        Instant probe_at = Instant::never();
-        Instant heard_at;
-        int64_t last_probed = 0;
-        uint32_t timeouts = 0;   // since the peer's last answer
-        bool was_asked = false;  // in this event, an accepted connection got data
+        Instant probe_at = Instant::never();       // the same, for keepalive
+        uint32_t timeouts = 0;                     // since the peer's last answer
+        bool was_asked = false;                    // in this event, an accepted connection got data
     };
     struct Listener {
         OpenFile* socket;
         TcpAddress address;
+        Settings settings = {};
         std::deque<EndRef> backlog = {};
     };
     // What happened on the connections with other servers in one event.
@@ -101,15 +129,20 @@ class Tcp {
         bool replies_as_callee = false;
     };
 
-    Tcp(LinuxHost& host, const LinuxOptions& options, TcpDirectory& directory)
-        : host_(host), options_(options), directory_(directory) {}
+    Tcp(LinuxHost& host, const LinuxOptions& options, TcpDirectory& directory);
 
+    const LinuxOptions& options() const { return options_; }
+    uint32_t servers() const { return directory_.servers; }
     uint16_t free_port();
+    uint32_t own_ip_towards(TcpAddress peer) const {
+        return peer.is_local() ? TcpAddress::kLoopback : TcpAddress::kServers + options_.server;
+    }
     const std::vector<Listener*>& listeners() const { return listeners_; }
     void listen(Listener& listener);
     void stop_listening(Listener& listener);
     // Null if the address belongs to no server.
-    EndRef connect(TcpAddress from, TcpAddress to);
+    EndRef connect(TcpAddress from, TcpAddress to, const Settings& settings);
+    static void configure(End& end, const Settings& settings);
     long read(const EndRef& end, std::span<char> to, bool peeks);
     long write(const EndRef& end, std::string_view bytes);
     void end_stream(const EndRef& end);
@@ -123,6 +156,11 @@ class Tcp {
     // Sends what is new.
     Traffic end_event();
     Instant next_timer() const;
+    bool has_connection_to(uint32_t server) const {
+        return links_.contains(server) && !links_.at(server).ends.empty();
+    }
+    // Returns the messages that close each connection with another server. They have no data.
+    std::vector<Message> end_process();
 
  private:
     Link& link_to(uint32_t peer);

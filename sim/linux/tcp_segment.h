@@ -33,9 +33,10 @@ struct TcpSegment {
         Syn = 1,  // `sequence` and `sent` are the packed addresses of the sender and the receiver
         Reset = 2,
         Fin = 4,
-        Retransmitted = 8,
-        HasGap = 16,      // the answer to a retransmission: still more is missing
-        BeginsWrite = 32  // the data begins where a write has begun
+        Retransmitted = 8,   // the peer must answer, also if the segment has no data
+        HasGap = 16,         // the answer to a retransmission: still more is missing
+        BeginsWrite = 32,    // the data begins where a write has begun
+        OfDeadProcess = 64,  // with Fin: the kernel would answer any data with a reset
     };
     int64_t flags = 0;
     int64_t to = 0;  // the numbers of the two ends

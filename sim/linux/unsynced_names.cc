@@ -40,9 +40,12 @@ std::string absolute_path(const Inode& folder) {
     return above + (above.empty() || above == "/" ? "" : "/") + folder.name;
 }
 
+std::string absolute_path(const Inode& folder, std::string_view name) {
+    return fmt::format("{}/{}", folder.parent == &folder ? "" : absolute_path(folder), name);
+}
+
 std::string path_for_people(const Inode& folder, std::string_view name) {
-    const std::string path =
-        fmt::format("{}/{}", folder.parent == &folder ? "" : absolute_path(folder), name);
+    const std::string path = absolute_path(folder, name);
     const std::string working = fmt::format("/{}/", kWorkingFolder);
     return path.starts_with(working) ? path.substr(working.size()) : path;
 }
@@ -51,7 +54,7 @@ void UnsyncedNames::add(Change change) {
     const FolderEntry& vacated = change.to.folder != nullptr ? change.to : change.from;
     const auto there = vacated.folder->entries.find(vacated.name);
     const InodeRef removed = there == vacated.folder->entries.end() ? nullptr : there->second;
-    const bool moves = change.from.folder != nullptr && change.to.folder != change.from.folder;
+    const bool moves = change.inode->links > 0 && change.to.folder != change.from.folder;
     for (const auto& [number, earlier] : changes_) {
         const bool shares_a_name =
             is_same(earlier.from, change.from) || is_same(earlier.from, change.to) ||
@@ -59,10 +62,17 @@ void UnsyncedNames::add(Change change) {
         const bool has_emptied_it = removed != nullptr && earlier.from.folder == removed;
         const bool has_placed_target =
             moves && change.to.folder != nullptr && change.to.folder->is_within(*earlier.inode);
-        if (shares_a_name || has_emptied_it || has_placed_target)
+        const bool shares_a_file = earlier.inode == change.inode || earlier.inode == removed;
+        if (shares_a_name || shares_a_file || has_emptied_it || has_placed_target)
             change.builds_on.push_back(number);
     }
+    if (change.to.folder != nullptr) change.replaced = removed;
     changes_.emplace(++last_, std::move(change));
+}
+
+std::optional<UnsyncedNames::Change> UnsyncedNames::take_back_after(uint64_t number) {
+    if (changes_.empty() || changes_.rbegin()->first <= number) return std::nullopt;
+    return std::move(changes_.extract(std::prev(changes_.end())).mapped());
 }
 
 void UnsyncedNames::trim() {
@@ -77,6 +87,7 @@ void UnsyncedNames::store(uint64_t number) {
     if (change.from.folder != nullptr) change.from.folder->durable_entries.erase(change.from.name);
     if (change.to.folder != nullptr)
         change.to.folder->durable_entries[change.to.name] = change.inode;
+    on_stored_(number, change);
 }
 
 void UnsyncedNames::store(const Inode* folder, uint64_t until) {

@@ -7,6 +7,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,6 +24,7 @@ struct FolderEntry {
 // As the server would write it: relative to its first working folder, if it is below that.
 std::string path_for_people(const Inode& folder, std::string_view name);
 std::string absolute_path(const Inode& folder);
+std::string absolute_path(const Inode& folder, std::string_view name);
 inline constexpr std::string_view kWorkingFolder = "data";
 
 class UnsyncedNames {
@@ -32,15 +34,18 @@ class UnsyncedNames {
         FolderEntry to;    // none: it loses a name
         InodeRef inode;
         std::vector<uint64_t> builds_on = {};
+        InodeRef replaced = {};  // what had the name `to` before
     };
+    // `on_stored` learns of each change that becomes durable, with its number.
+    using OnStored = std::function<void(uint64_t, const Change&)>;
+    explicit UnsyncedNames(OnStored on_stored) : on_stored_(std::move(on_stored)) {}
+
     // Requires that the folders do not show the change yet.
     void add(Change change);
     // Stores the oldest changes if there are too many.
     void trim();
-    // As if the later changes had never been made. The folders still show them.
-    void forget_after(uint64_t number) {
-        changes_.erase(changes_.upper_bound(number), changes_.end());
-    }
+    // Forgets the newest change and returns it, if its number is above this one.
+    std::optional<Change> take_back_after(uint64_t number);
     // The changes so far have the numbers up to this one.
     uint64_t last() const { return last_; }
     // For a change of data, so that all changes have one order.
@@ -54,6 +59,7 @@ class UnsyncedNames {
  private:
     void store(uint64_t number);
 
+    const OnStored on_stored_;
     std::map<uint64_t, Change> changes_;
     uint64_t last_ = 0;
 };

@@ -36,6 +36,12 @@ bool is_of_system(std::string_view name) {
     return std::ranges::any_of(kBeginnings, [&](auto each) { return name.starts_with(each); });
 }
 
+bool is_debugged() {
+    static const bool kIsDebugged =
+        read_file("/proc/self/status").value_or("").find("TracerPid:\t0\n") == std::string::npos;
+    return kIsDebugged;
+}
+
 std::vector<LibraryFile> files_of_library(const std::string& path) {
     constexpr std::string_view kArrow = " => ";
     std::vector<LibraryFile> files{{path.substr(path.rfind('/') + 1), path}};

@@ -18,6 +18,9 @@ bool is_of_system(std::string_view name);
 // for a name. Those of the system are left out. If one is missing, there is only the first.
 std::vector<LibraryFile> files_of_library(const std::string& path);
 
+// True if a debugger was attached to this process at the first call.
+bool is_debugged();
+
 inline bool is_cpp_runtime(std::string_view name) {
     return name.starts_with("libstdc++.so") || name.starts_with("libc++.so") ||
            name.starts_with("libc++abi.so");

@@ -7,7 +7,7 @@
 
 namespace wavetank {
 
-ElfFile::ElfFile(const std::string& path) {
+ElfFile::ElfFile(const std::string& path) : path_(path) {
     const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (file < 0) return;
     const auto size = static_cast<std::size_t>(::lseek(file, 0, SEEK_END));

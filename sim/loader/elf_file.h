@@ -20,6 +20,7 @@ class ElfFile {
     ElfFile(const ElfFile&) = delete;
     ElfFile& operator=(const ElfFile&) = delete;
 
+    const std::string& path() const { return path_; }
     std::string_view bytes() const { return bytes_; }
     std::span<const Elf64_Phdr> segments() const;
     // The section that tells the loader what to do, and the one with its texts. Null if missing.
@@ -52,6 +53,7 @@ class ElfFile {
     }
     const Elf64_Shdr* section(uint32_t type) const;
 
+    const std::string path_;
     std::string_view bytes_;  // mapped
     const Elf64_Ehdr* header_ = nullptr;
     std::span<const Elf64_Shdr> sections_;

@@ -82,14 +82,12 @@ int new_file_in_memory(const std::string& name) {
 
 // Debug information may be a hundred times larger than the code, and only a debugger reads it.
 std::string bytes_to_load(const ElfFile& file) {
-    static const bool is_debugged =
-        read_file("/proc/self/status").value_or("").find("TracerPid:\t0\n") == std::string::npos;
     uint64_t end = 0;
     for (const Elf64_Phdr& segment : file.segments()) {
         end = std::max(end, segment.p_offset + segment.p_filesz);
     }
     if (end == 0 || end > file.bytes().size()) return {};
-    return std::string(file.bytes().substr(0, is_debugged ? std::string::npos : end));
+    return std::string(file.bytes().substr(0, is_debugged() ? std::string::npos : end));
 }
 
 // The place in `copy` that corresponds to a part of the original.
@@ -110,6 +108,16 @@ void weaken_symbols(const ElfFile& file, std::string& copy) {
                 static_cast<unsigned char>(ELF64_ST_INFO(STB_WEAK, ELF64_ST_TYPE(symbol.st_info)));
         }
     }
+}
+
+// The bytes of rdtsc and rdtscp may also be parts of other instructions.
+bool has_bytes_of_rdtsc(const ElfFile& file) {
+    return std::ranges::any_of(file.segments(), [&](const Elf64_Phdr& segment) {
+        if (segment.p_type != PT_LOAD || (segment.p_flags & PF_X) == 0) return false;
+        const std::string_view code = file.bytes().substr(segment.p_offset, segment.p_filesz);
+        return ::memmem(code.data(), code.size(), "\x0f\x31", 2) != nullptr ||
+               ::memmem(code.data(), code.size(), "\x0f\x01\xf9", 3) != nullptr;
+    });
 }
 
 }  // namespace
@@ -156,16 +164,9 @@ Result<std::unique_ptr<LibraryCopy>> LibraryCopy::load(const std::vector<Library
         const std::string problem = copy->link(part, replacements);
         if (!problem.empty()) return Error{part.name + " " + problem};
         copy->keep_globals(part);
+        copy->may_read_cycles_ |= !is_cpp_runtime(part.name) && has_bytes_of_rdtsc(*part.file);
     }
     return copy;
-}
-
-void LibraryCopy::relink(const Replacements& replacements) {
-    globals_.clear();
-    for (const Part& part : parts_) {
-        CHECK(link(part, replacements).empty());
-        keep_globals(part);
-    }
 }
 
 uint64_t LibraryCopy::libraries_added() {

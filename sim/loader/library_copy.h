@@ -36,10 +36,9 @@ class LibraryCopy {
     // How many libraries all copies have added to this process.
     static uint64_t libraries_added();
 
-    // Replaces imports anew. Requires that no constructor has run.
-    void relink(const Replacements& replacements);
-
     void* handle() const { return parts_.front().handle; }  // for dlsym
+    // False if its code surely has no instruction that reads the processor's clock.
+    bool may_read_cycles() const { return may_read_cycles_; }
     // All globals are again as before their constructors. With real threads, so are the
     // thread-local variables of this thread.
     void reset();
@@ -99,6 +98,7 @@ class LibraryCopy {
 
     std::vector<Part> parts_;  // the library itself is the first
     Threads threads_ = Threads::Simulated;
+    bool may_read_cycles_ = false;
     std::vector<const Part*> constructed_;  // in this order
     std::vector<Globals> globals_;
     std::string locals_;

@@ -133,6 +133,8 @@ struct LibraryStep {
     bool is_behind = false;        // only the log is up to date, the rest is from an earlier step
     // The two sets of a joint configuration, if `voters` may be their union.
     std::vector<std::vector<ServerId>> halves = {};
+    // The data of the entry that `entry` has returned last, until its next call. May be null.
+    const std::string_view* entry_bytes = nullptr;
 
     bool speaks_when_settled() const { return speaks && !syncs && !is_behind; }
 };
@@ -243,6 +245,9 @@ class Observer {
     virtual void on_library_load(ServerId, LogIndex) {}
     // Its crash has lost these changes of files. Only while tracing, and after on_crash.
     virtual void on_library_loss(ServerId, const std::string& /*words*/) {}
+    // It has synced a file of the simulated Linux, or sent something over one of its sockets.
+    virtual void on_library_file_sync() {}
+    virtual void on_library_socket() {}
     // The first such error since its start.
     virtual void on_library_disk_error(ServerId, DiskError) {}
 

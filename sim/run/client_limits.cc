@@ -147,6 +147,7 @@ bool timeouts_differ_enough(const Setup& setup) {
 // Empty if a correct cluster serves its clients in a limited time.
 std::string why_waits_are_unlimited(const Setup& setup) {
     if (const Capabilities can = setup.system.can(); !can.replaces_leaders) {
+        if (setup.system.is_executable()) return "the timeouts of the executable are not known";
         const std::string reason = "the timeouts of the library are not known";
         // The kits for the MIT course and for Maelstrom have no adapter that a user could change.
         if (can.shows_only_applied || !can.uses_our_machine) return reason;

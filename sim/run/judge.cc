@@ -327,11 +327,8 @@ void Judge::list_checks(Checks& checks) const {
                        "the servers' limits let clients displace each other");
     }
     const WorkloadSetup& workload = setup_.workload;
-    if (!can_.shows_core && !workload.watches.never()) {
-        checks.skipped("whether watches are answered", can_.simulated
-                                                           ? "a library does not show that"
-                                                           : "only a simulated run can show that");
-    }
+    if (!can_.simulated && !workload.watches.never())
+        checks.skipped("whether watches are answered", "only a simulated run can show that");
     if (workload.keep_alive != client_duties_of(setup_).keep_alive) {
         checks.skipped("that idle clients keep their sessions alive",
                        "a step or an upgrade stops the clients");

@@ -68,6 +68,11 @@ void RecoveryCheck::poll() {
         entered_ = world_.now();
     }
     if (has_failed()) return parts_.on_end(with_what_repeats(stall()));
+    if (loops_.outgrows_delay() && !loops_.words().empty()) {
+        Stall found = with_what_repeats(stall());
+        found.is_in_loop = !is_known(stall());
+        return parts_.on_end(std::move(found));
+    }
     has_excused_ |= world_.now() >= std::max(entered_, repaired_) + phase_time_;
     // The limit of a later phase may be far longer than this, too.
     constexpr int64_t kPatience = 50;  // times the default limit for catching up
@@ -237,10 +242,10 @@ bool RecoveryCheck::upgrade_next_member() {
 }
 
 // A short commit_within is meant for the first answer, which needs no certain server. Servers that
-// show no state may not have caught up yet.
+// show no indexes may not have caught up yet.
 void RecoveryCheck::enter_service() {
     const Duration usual = default_limits(setup_).commit_within;
-    const Duration catching_up = can_.shows_state ? Duration() : limits_.caught_up_within;
+    const Duration catching_up = can_.shows_indexes ? Duration() : limits_.caught_up_within;
     enter(Phase::Service, std::max(limits_.commit_within, usual) + catching_up,
           limits_.commit_within >= usual ? setup_.liveness.commit_within : std::nullopt);
 }
@@ -252,7 +257,7 @@ const char* RecoveryCheck::why_no_admin_requests() const {
                    ? "the library does not declare WT_COMPLETES_ORDERS in wavetank_traits"
                    : "the adapter does not set wavetank.CompletesOrders";
     }
-    if (!can_.shows_state) return "a whole store does not show its leader";
+    if (!can_.shows_state) return "the servers do not show their roles";
     if (!every_server_can_win(setup_)) return "some servers are too slow to win an election";
     return has_time_to_spare(setup_) ? nullptr : kLittleTimeToSpare;
 }
@@ -262,6 +267,8 @@ void RecoveryCheck::list_checks(Checks& checks) const {
         checks.made_if(bare_majority_skipped_.empty(), "the service of a bare majority",
                        bare_majority_skipped_);
     }
+    if (!can_.shows_indexes)
+        checks.skipped("that every server catches up", "the servers do not show their indexes");
     const char* why = why_no_admin_requests();
     if (why != nullptr && *why != '\0') checks.skipped("admin requests after the recovery", why);
 }

@@ -36,6 +36,7 @@ class RecoveryCheck {
         Subject subject;
         bool is_slow = false;  // it still waits for data, so it may not be stuck
         std::string_view rule = kLivenessRule;
+        bool is_in_loop = false;  // see RetryLoops::outgrows_delay; its deadline has not come
     };
     // All must outlive this object.
     struct Parts {
@@ -67,6 +68,8 @@ class RecoveryCheck {
     const std::string& bare_majority_skipped() const { return bare_majority_skipped_; }
     // Adds the checks that depend on what the system promises.
     void list_checks(Checks& checks) const;
+    // What the present phase still lacks.
+    std::string missing() const { return with_what_repeats(stall()).what; }
 
  private:
     enum class Phase : uint8_t {

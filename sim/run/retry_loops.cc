@@ -13,6 +13,8 @@ namespace {
 constexpr uint64_t kMessagesPerLook = 128;
 constexpr uint64_t kMessagesOfLoop = 4096;
 constexpr int64_t kMessagesPerHeartbeatMax = 4;  // that timers explain
+constexpr uint64_t kDelayedMessagesMax = 100'000;
+constexpr uint64_t kDelayedBytesMax = 64 << 20;
 constexpr std::size_t kSeenMax = 16;
 constexpr std::size_t kDescriptionBytesMax = 100;
 
@@ -97,10 +99,19 @@ void RetryLoops::follow(bool may_delay) {
             start_again(pair);
         } else if (!pair.is_loop && sent - pair.at_change >= kMessagesOfLoop) {
             pair.is_loop = true;
+            pair.bytes_at_loop = world_.counts().payload_bytes_sent;
             // Without descriptions, nothing shows that the messages repeat.
             set_delayed(pair, may_delay && !has_stopped_ && !pair.seen.contains(""));
         }
     }
+}
+
+bool RetryLoops::outgrows_delay() const {
+    return std::ranges::any_of(pairs_, [this](const Pair& pair) {
+        return pair.is_delayed &&
+               (messages(pair) - pair.at_change > kDelayedMessagesMax ||
+                world_.counts().payload_bytes_sent - pair.bytes_at_loop > kDelayedBytesMax);
+    });
 }
 
 std::string RetryLoops::words() const {

@@ -32,6 +32,8 @@ class RetryLoops {
     bool has_delayed() const { return has_delayed_; }
     // Ends all delays. There are no new ones until `start_again`.
     void stop_delaying();
+    // True if a loop costs so much in spite of its delay that no deadline can be reached.
+    bool outgrows_delay() const;
     // The longest loop with a server that is behind; empty if there is none.
     std::string words() const;
 
@@ -43,6 +45,7 @@ class RetryLoops {
         // Messages on the link, in both directions:
         uint64_t at_change = 0;
         uint64_t at_look = 0;
+        uint64_t bytes_at_loop = 0;  // of all links
         Instant looked = {};
         std::set<std::string> seen = {};  // descriptions of the last few messages
         bool is_loop = false;

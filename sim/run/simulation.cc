@@ -37,6 +37,13 @@ std::unique_ptr<SystemLibrary> loaded(const std::string& path, uint64_t seed) {
     std::abort();
 }
 
+// Null if the system is none.
+std::unique_ptr<ExecutableSystem> executable_of(const SystemSetup& system, ExecutableFacts* facts) {
+    if (!system.is_executable()) return nullptr;
+    return std::make_unique<ExecutableSystem>(system.executable, system.upgrade, system.exports,
+                                              facts);
+}
+
 // A patient client asks for the status of servers, and trusts a leader to step down when it must.
 Setup with_possible_clients(Setup setup) {
     setup.workload.patient &= setup.system.can().shows_core;
@@ -58,12 +65,17 @@ StormWatch::Cluster storm_cluster_of(const Setup& setup) {
 
 Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& options)
     : setup_(with_possible_clients(setup)),
-      library_(loaded(setup.system.library, seed)),
-      upgrade_(loaded(setup.system.upgrade, ~seed)),
+      library_(setup.system.is_executable() ? nullptr : loaded(setup.system.library, seed)),
+      upgrade_(library_ ? loaded(setup.system.upgrade, ~seed) : nullptr),
+      executable_(executable_of(setup.system, options.executable)),
       seed_(seed),
       options_(options),
       judge_(setup_, findings_, availability_),
-      world_(world_setup(setup, {library_.get(), upgrade_ ? upgrade_.get() : library_.get()},
+      world_(world_setup(setup,
+                         executable_
+                             ? executable_->libraries()
+                             : Libraries{library_.get(), upgrade_ ? upgrade_.get() : library_.get(),
+                                         setup.system.exports.habits},
                          options.real),
              seed,
              options.observer != nullptr ? options.observer
@@ -105,8 +117,8 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
     timing_.attach(world_, agenda_);
     world_.start_all();
     clients_.start();
-    if (setup_.nemesis) start_nemesis();
-    agenda_.at(Instant{} + setup_.duration, [this] { end_of_duration(); });
+    if (setup_.nemesis) make_nemesis();
+    begin_duration();
     const Step* transfer = !can_.transfers ? step_with_transfers(setup_) : nullptr;
     if (transfer != nullptr) {
         cut_short(transfer->label + ": the system does not support leadership transfers");
@@ -119,7 +131,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
     timeline_.start();
 }
 
-void Simulation::Impl::start_nemesis() {
+void Simulation::Impl::make_nemesis() {
     NemesisSetup nemesis = *setup_.nemesis;
     nemesis.beyond_limit = setup_.beyond_limit;
     nemesis_.emplace(world_, agenda_, faults_, nemesis);
@@ -130,7 +142,18 @@ void Simulation::Impl::start_nemesis() {
         nemesis_time_.add_period(from, world_.now(), clients_.outages());
         nemesis_time_.elections_won = world_.counts().elections_won;
     });
-    nemesis_->start();
+}
+
+void Simulation::Impl::begin_duration() {
+    const Instant latest = Instant{} + (nemesis_ ? setup_.nemesis->wait_for_answer : Duration());
+    if (clients_.counts().ok == 0 && world_.now() < latest) {
+        const Instant next = std::min(latest, world_.now() + setup_.options.heartbeat_interval);
+        return agenda_.at(next, [this] { begin_duration(); });
+    }
+    if (nemesis_) nemesis_->start();
+    const Instant end = world_.now() + setup_.duration;
+    if (options_.duration != nullptr) *options_.duration = end - Instant{};
+    agenda_.at(end, [this] { end_of_duration(); });
 }
 
 void Simulation::Impl::apply_link_setups() {
@@ -263,7 +286,7 @@ void Simulation::Impl::give_up(const std::string& why) {
 
 // The fault of a disk acts only on later calls, so as the last step it may have had no time.
 static bool awaits_last_disk_fault(const Setup& setup, World& world) {
-    if (!setup.is_from_file || setup.timeline.empty()) return false;
+    if (!setup.has_requirements() || setup.timeline.empty()) return false;
     const Step& last = setup.timeline.back();
     const auto is_unmet = [](const auto& each) {
         return each.first.first == RequirementKind::OfStep && each.second.times_met == 0;
@@ -331,6 +354,11 @@ void Simulation::Impl::heal() {
 void Simulation::Impl::end_recovery(std::optional<RecoveryCheck::Stall> stall) {
     if (stall && stall->is_slow)
         return cut_short("the recovery still waits for slow links or disks: " + stall->what);
+    if (stall && stall->is_in_loop) {
+        return cut_short(
+            "a retry loop has ended the run early; without a change, it would fail with: " +
+            stall->what);
+    }
     recovery_judged_ = true;
     has_stalled_ = stall.has_value();
     if (stall) fail_liveness(*std::move(stall));
@@ -380,6 +408,10 @@ ServerId Simulation::server_of_next_event() {
 
 std::string Simulation::busiest_link() const {
     return wavetank::busiest_link(impl_->world());
+}
+
+std::string Simulation::awaited() const {
+    return impl_->awaited();
 }
 
 const History& Simulation::history() const {

@@ -17,9 +17,10 @@
 
 namespace wavetank {
 
-class AnswerFilter;  // sim/world/world.h
-class Observer;      // sim/observe/observation.h
-class RealServers;   // sim/setup/real_servers.h
+class AnswerFilter;      // sim/world/world.h
+struct ExecutableFacts;  // sim/exec/executable_facts.h
+class Observer;          // sim/observe/observation.h
+class RealServers;       // sim/setup/real_servers.h
 
 // The longest time that a scenario may plan: 57 years.
 constexpr Duration kRunMax = seconds(int64_t{500'000} * 3600);
@@ -34,6 +35,8 @@ struct RunOptions {
     Observer* observer = nullptr;
     // If set, receives the random faults of the run as steps of a timeline (sim/fault/fault_log.h).
     std::vector<Step>* faults = nullptr;
+    // If set, receives Setup::duration plus the time for which the nemesis has waited.
+    Duration* duration = nullptr;
     // If set, receives the faults of single messages (Network::log_to).
     std::vector<MessageFault>* message_faults = nullptr;
     // Called at once for each violation. The record also contains them all, if the run ends
@@ -50,6 +53,8 @@ struct RunOptions {
     RealServers* real = nullptr;
     // If set, decides which answers leave the servers, to show that the run misses the others.
     AnswerFilter* answers = nullptr;
+    // If set, receives what the servers of an executable do. It is complete after the destructor.
+    ExecutableFacts* executable = nullptr;
 };
 
 class Simulation {
@@ -72,6 +77,8 @@ class Simulation {
     // The state of a server as text in several lines: role, term, log, progress, disk.
     std::string describe(ServerId server) const;
     std::string busiest_link() const;  // see standstill.h
+    // What the recovery waits for, as its failure would say; empty at any other time.
+    std::string awaited() const;
     // The server to which the next event happens; zero if there is none.
     ServerId server_of_next_event();
     Instant time_of_next_event();  // never, if there is none

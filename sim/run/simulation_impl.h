@@ -3,6 +3,7 @@
 
 #include "core/base/inlining.h"
 #include "sim/check/clients/availability.h"
+#include "sim/exec/executable_system.h"
 #include "sim/fault/fault_log.h"
 #include "sim/fault/nemesis.h"
 #include "sim/library/system_library.h"
@@ -30,6 +31,7 @@ class Simulation::Impl {
     World& world() { return world_; }
     const World& world() const { return world_; }
     const Clients& clients() const { return clients_; }
+    std::string awaited() const { return phase_ == Phase::Recovery ? recovery_.missing() : ""; }
 
  private:
     enum class Phase : uint8_t {
@@ -40,7 +42,8 @@ class Simulation::Impl {
     };
 
     void apply_link_setups();
-    void start_nemesis();
+    void make_nemesis();
+    void begin_duration();
     bool await_real_event();
     bool real_servers_work();
     void look_at_limits();
@@ -64,8 +67,9 @@ class Simulation::Impl {
     bool is_stuck() const { return has_stalled_ || findings_.has_known(kProgressRule); }
 
     const Setup setup_;
-    const std::unique_ptr<SystemLibrary> library_;  // null: the servers are our own core
-    const std::unique_ptr<SystemLibrary> upgrade_;  // null: none
+    const std::unique_ptr<SystemLibrary> library_;        // null: the servers are our own core
+    const std::unique_ptr<SystemLibrary> upgrade_;        // null: none
+    const std::unique_ptr<ExecutableSystem> executable_;  // instead of those; or null
     const uint64_t seed_;
     const RunOptions options_;
     Timing virtual_time_;

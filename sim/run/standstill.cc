@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/text.h"
+#include "sim/library/stuck_mark.h"
 #include "sim/observe/findings.h"
 #include "sim/record/oracles.h"
 
@@ -30,8 +31,29 @@ void add_waiting_places(World& world, Finding& finding) {
         const std::string text = world.node(id.value() - 1).deadlock();
         const std::vector<std::string_view> lines = lines_of(text);
         for (std::size_t i = 1; i < lines.size() && i <= kPlacesMax; ++i) {
+            if (lines[i].starts_with(kStuckMark)) continue;
             finding.facts.push_back(
                 {phrase("server {}", id), std::string(lines[i]), finding.event});
+        }
+    }
+}
+
+// The same thread is often stuck in all servers, so only the first one is named.
+void add_stuck_threads(World& world, Finding& finding) {
+    constexpr std::size_t kThreadsMax = 2;
+    std::size_t named = 0;
+    for (uint32_t i = 0; i < world.servers() && named == 0; ++i) {
+        const std::string text = world.node(i).deadlock();
+        for (const std::string_view line : lines_of(text)) {
+            if (!line.starts_with(kStuckMark) || ++named > kThreadsMax) continue;
+            const std::string server = phrase("server {}", world.node(i).id());
+            const std::string words(line.substr(kStuckMark.size()));
+            // A short result has the facts of a liveness failure, and the message of a failed step.
+            if (kind_of(finding.oracle) == RuleKind::Liveness) {
+                finding.facts.push_back({server, words, finding.event});
+            } else {
+                finding.message += phrase("\nin {}, {}", server, words);
+            }
         }
     }
 }
@@ -54,9 +76,9 @@ void blame_deadlock(World& world, std::vector<Finding>& findings) {
             finding.facts.clear();
             break;
         }
-        if (kind == RuleKind::Liveness && finding.site != kDeadlockSite) {
-            add_waiting_places(world, finding);
-        }
+        if (finding.site == kDeadlockSite) continue;
+        add_stuck_threads(world, finding);
+        if (kind == RuleKind::Liveness) add_waiting_places(world, finding);
     }
 }
 

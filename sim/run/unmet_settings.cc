@@ -64,6 +64,103 @@ std::string first_crash(const Setup& setup) {
     return crashes ? place_of(setup, "nemesis") : "";
 }
 
+// Collects the names of the options that differ from their defaults.
+struct ChangedOptions {
+    const Options& options;
+    std::vector<std::string>* names;
+    void operator()(const char* name, auto member) const {
+        if (options.*member != Options().*member) names->emplace_back(name);
+    }
+};
+
+// A library is told only its timeouts, and after how many entries it should compact its log.
+std::vector<std::string> options_for_core_only(Options options) {
+    const Options usual;
+    options.election_timeout_min = usual.election_timeout_min;
+    options.election_timeout_max = usual.election_timeout_max;
+    options.heartbeat_interval = usual.heartbeat_interval;
+    if (options.snapshot_entries > 0 && options.snapshot_trailing_entries == 0)
+        options.snapshot_trailing_entries = usual.snapshot_trailing_entries;
+    options.snapshot_entries = usual.snapshot_entries;
+    std::vector<std::string> names;
+    list_fields(ChangedOptions{options, &names}, options);
+    return names;
+}
+
+void add_ignored_by_library(const Setup& setup, std::vector<Unmet>* unmet) {
+    const auto add_if = [&](bool is_set, const char* block, const std::string& name) {
+        if (!is_set) return;
+        const std::string words =
+            place_of(setup, block) + ": the system does not support " + name + "; remove it";
+        unmet->push_back({RequirementKind::OfSetting, words, words, true});
+    };
+    const std::vector<std::string> common = options_for_core_only(setup.options);
+    for (const std::string& name : common) add_if(true, "options", name);
+    for (const OptionsSetup& own : setup.server_options) {
+        for (const std::string& name : options_for_core_only(own.options))
+            add_if(std::ranges::count(common, name) == 0, "server_options", name);
+    }
+    add_if(!setup.priorities.empty(), "server_priority", "priorities");
+    add_if(setup.sessions != SessionLimits(), "sessions", "limits of sessions");
+    add_if(!setup.server_sessions.empty(), "server_sessions", "limits of sessions");
+    const auto has_bound = [](const ClockSetup& own) {
+        return own.quality.error_bound.has_value();
+    };
+    add_if(std::ranges::any_of(setup.clocks, has_bound), "clock", "error_bound");
+    for (const Step& step : setup.timeline) {
+        const auto* disk = step.action ? std::get_if<ChangeDisk>(&*step.action) : nullptr;
+        if (disk == nullptr || disk->change.bits == 1) continue;
+        const std::string words =
+            place_in_file(step) + ": a library reads only one changed bit; remove bits";
+        unmet->push_back({RequirementKind::OfSetting, words, words, true});
+    }
+    add_if(!setup.workload.watches.never(), "clients", "watches");
+    add_if(setup.workload.keep_alive > Duration() && !setup.system.can().uses_our_machine,
+           "clients", "keep_alive");
+}
+
+// Settings for messages, writes or operations of which there were none.
+void add_unused(const Setup& setup, const World& world, std::vector<Unmet>* unmet) {
+    bool is_unsupported = false;
+    const auto add_if = [&](bool is_unused, const std::string& place, const char* why) {
+        const std::string words = place + ": " + why;
+        if (is_unused) unmet->push_back({RequirementKind::OfSetting, words, words, is_unsupported});
+    };
+    for (const Step& step : setup.timeline) {
+        if (!step.action || !std::holds_alternative<RunNemesis>(*step.action)) continue;
+        add_if(!setup.lines.contains("nemesis") && !setup.nemesis && setup.is_from_file &&
+                   !step.may_be_idle,
+               place_in_file(step), "the file has no nemesis; remove this step");
+    }
+    const WorkloadSetup& workload = setup.workload;
+    const WorkloadSetup usual;
+    const bool shapes_load = workload.rate > 0 || workload.operations_max > 0 ||
+                             workload.lanes > 1 || workload.think != usual.think;
+    add_if(workload.clients + workload.readers == 0 && shapes_load, place_of(setup, "clients"),
+           "there is no client for this load; raise count");
+    add_if(!workload.watches.never() && workload.commands.empty() && workload.readers == 0 &&
+               (workload.clients == 0 || workload.mix.get == 0),
+           place_of(setup, "clients"), "no read can become a watch; add get to mix");
+    if (!setup.system.can().simulated) return;  // real messages do not pass this network
+    add_if(setup.servers == 1 && setup.network != LinkQuality(), place_of(setup, "network"),
+           "one server has no links; write client_network");
+    const std::vector<bool> in_use = links_in_use(setup, world.network());
+    for (std::size_t i = 0; i < in_use.size(); ++i)
+        add_if(!in_use[i], place_of(setup, "link", i),
+               "its settings applied to no message; remove it");
+    for (uint32_t i = 0; i < world.servers(); ++i) {
+        if (world.node(i).drive().syncs() > 0 || world.node(i).drive().stalled_writes() > 0) return;
+    }
+    is_unsupported = !setup.system.empty();
+    const NemesisSetup of = setup.nemesis.value_or(NemesisSetup());
+    add_if((of.stall_disk | of.slow_disk | of.lag_disk) != 0, place_of(setup, "nemesis"),
+           "no server has synced anything; remove the faults of disks");
+    add_if(setup.disk.write != DiskQuality().write || setup.disk.bytes_per_second > 0,
+           place_of(setup, "disk"), "no server has synced anything; remove the speed of the disks");
+    add_if(!setup.disks.empty(), place_of(setup, "server_disk"),
+           "no server has synced anything; remove it");
+}
+
 }  // namespace
 
 // Here the wait for the very first answer counts, too.
@@ -79,13 +176,20 @@ bool NemesisTime::has_served_nobody(const Setup& setup) const {
            !setup.workload.may_be_unanswered && !setup.beyond_limit;
 }
 
+std::vector<Unmet> unsupported_settings(const Setup& setup) {
+    std::vector<Unmet> unmet = setup.system.left_out;
+    // The swarm draws all options, whatever the system is.
+    if (setup.is_from_file && !setup.system.empty()) add_ignored_by_library(setup, &unmet);
+    return unmet;
+}
+
 std::vector<Unmet> unmet_settings(const Setup& setup, const World& world, Findings& findings) {
     for (const MessageFault& fault : setup.message_faults) {
         const std::string why_not = fault.may_be_nobody ? "" : world.network().why_not_yet(fault);
         if (!why_not.empty()) findings.unknown(kJudgementRule, words_of(fault, why_not));
     }
-    if (!setup.is_from_file) return {};
-    std::vector<Unmet> unmet = setup.system.left_out;
+    if (!setup.has_requirements()) return {};
+    std::vector<Unmet> unmet = unsupported_settings(setup);
     const auto add_if = [&](bool is_unmet, const std::string& place, const char* why,
                             bool is_unsupported = false) {
         const std::string words = place + ": " + why;
@@ -110,17 +214,15 @@ std::vector<Unmet> unmet_settings(const Setup& setup, const World& world, Findin
            "the library takes no snapshots; remove snapshot_entries", true);
     const LivenessSetup& liveness = setup.liveness;
     add_if(liveness.leader_within && !can.shows_state, place_of(setup, "liveness"),
-           "a whole store does not show its leader; remove leader_within", true);
+           "the servers do not show their roles; remove leader_within", true);
+    add_if(liveness.caught_up_within && !can.shows_indexes, place_of(setup, "liveness"),
+           "the servers do not show their indexes; remove caught_up_within", true);
     const bool bounds_service = liveness.commit_within || liveness.caught_up_within;
     add_if((liveness.leader_within || bounds_service) && !liveness.owed && !setup.beyond_limit,
            place_of(setup, "liveness"), "there is no recovery for its limits; remove owed: false");
     add_if(bounds_service && setup.beyond_limit, place_of(setup, "liveness"),
            "beyond_limit checks no recovery; remove commit_within and caught_up_within");
-    if (!can.simulated) return unmet;  // real messages do not pass this network
-    const std::vector<bool> in_use = links_in_use(setup, world.network());
-    for (std::size_t i = 0; i < in_use.size(); ++i)
-        add_if(!in_use[i], place_of(setup, "link", i),
-               "its settings applied to no message; remove it");
+    add_unused(setup, world, &unmet);
     return unmet;
 }
 

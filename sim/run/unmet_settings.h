@@ -25,4 +25,7 @@ struct NemesisTime {
 // is for each run, so its absence is a doubt in `findings`.
 std::vector<Unmet> unmet_settings(const Setup& setup, const World& world, Findings& findings);
 
+// Those of them that are known before a run, because the system ignores them.
+std::vector<Unmet> unsupported_settings(const Setup& setup);
+
 }  // namespace wavetank

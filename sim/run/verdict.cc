@@ -5,7 +5,6 @@
 
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
-#include "sim/library/machine_calls.h"
 #include "sim/record/check_reasons.h"
 #include "sim/run/client_limits.h"
 #include "sim/run/recovery_time.h"
@@ -60,16 +59,31 @@ void add_check_of_library(const wt_check& own, bool has_hit_disks, RunRecord* re
 // `library` may be null.
 void add_checks_of(const SystemLibrary* library, bool has_hit_disks, RunRecord* record) {
     if (library == nullptr) return;
-    if (!real_file_written().empty()) {
-        const std::string why =
-            "a server writes the real file '" + real_file_written() +
-            "', which no crash can damage; see WT_OWN_SOCKETS_AND_FILES in docs/threads.md";
-        add_check_of_library({"the library's own files", why.c_str(), WT_VOIDS_CRASHES},
-                             has_hit_disks, record);
-    }
     const wt_check* all = nullptr;
     const std::size_t count = library->checks == nullptr ? 0 : library->checks(&all);
     for (std::size_t i = 0; i < count; ++i) add_check_of_library(all[i], has_hit_disks, record);
+}
+
+// An executable is checked like a library, but its user has written none. reports/checks.cc gives
+// advice by the new reasons.
+constexpr std::pair<std::string_view, std::string_view> kReasonsOfExecutable[] = {
+    {"the library has not shown them", "the executable has not shown them"},
+    {"no server has shown a state", "the executable has not shown them"},
+    {"a library does not show them", "an executable does not show them"},
+    {"a library does not show that", "an executable does not show that"}};
+
+void add_checks_of_executable(const std::vector<wt_check>& own, bool is_unsafe, RunRecord* record) {
+    for (Check& check : record->checks) {
+        for (const auto& [of_library, of_executable] : kReasonsOfExecutable) {
+            if (check.missing_because == of_library) check.missing_because = of_executable;
+        }
+    }
+    // Answers that are not understood can explain a lack of progress, but no broken rule of safety.
+    const bool lacks_progress = record->verdict() != Verdict::Pass && !is_unsafe;
+    for (const wt_check& check : own) {
+        if (check.effect != WT_VOIDS_FAILURE || lacks_progress)
+            add_check_of_library(check, false, record);
+    }
 }
 
 }  // namespace
@@ -269,18 +283,19 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
 // for what the swarm draws.
 void Simulation::Impl::record_unmet(RunRecord* record) {
     const bool is_whole = faults_are_over_ && phase_ == Phase::Over && !timeline_.is_cut_short();
-    record->has_account = is_whole && setup_.is_from_file;
+    record->has_account = is_whole && setup_.has_requirements();
     timeline_.end_of_run(!setup_.measure.limits.empty(), record);
     if (!record->has_account) return record->unmet.clear();
     effects_.stop();
     record->unmet.insert(record->unmet.end(), unmet_settings_.begin(), unmet_settings_.end());
-    bool is_upgraded = !upgrade_;
+    bool is_upgraded = setup_.system.upgrade.empty();
     for (uint32_t i = 0; i < world_.servers(); ++i) is_upgraded |= world_.node(i).starts() > 1;
     if (!is_upgraded) {
         record->unmet.push_back({RequirementKind::OfUpgrade, "upgrade",
                                  place_of(setup_, "liveness") +
-                                     ": without a recovery, no server has started the "
-                                     "library of --upgrade; add a step that restarts one",
+                                     ": without a recovery, no server has started the " +
+                                     (executable_ ? "command" : "library") +
+                                     " of --upgrade; add a step that restarts one",
                                  !setup_.nemesis});
     }
     if (nemesis_time_.has_served_nobody(setup_)) {
@@ -314,6 +329,7 @@ RunRecord Simulation::Impl::finish() {
     record.ended = world_.now();
     for (const SystemLibrary* library : {library_.get(), upgrade_.get()})
         add_checks_of(library, world_.counts().crashes > 0 || faults_.has_changed_disks(), &record);
+    if (executable_) add_checks_of_executable(executable_->checks(), findings_.unsafe(), &record);
     for (const Finding& known : findings_.known()) record.findings.push_back(known);
     record.digest = world_.digest();
     const Figures of_scenario = until_operator_ ? *until_operator_ : figures();

@@ -27,6 +27,7 @@ const Need kOwnClocks{&Can::own_clocks, "a clock for each server"};
 const Need kLeaderReplacement{&Can::replaces_leaders,
                               "a Raft that declares WT_REPLACES_USELESS_LEADERS"};
 const Need kShownState{&Can::shows_state, "servers that show their state"};
+const Need kShownIndexes{&Can::shows_indexes, "servers that show their indexes"};
 const Need kEmptyStart{&Can::starts_empty, "servers that start with an empty disk"};
 const Need kWitnessChanges{&Can::simulated, "membership changes with witnesses"};
 const Need kWholeLog{&Can::application_snapshots,
@@ -69,7 +70,7 @@ Needs needs_of_disk(const DiskChange& change) {
             return {kSimulatedDisk};
         case Fail:
         case Fill:
-            if (change.errors.open || change.errors.remove)
+            if (change.errors.open || change.errors.remove || change.in_one_commit)
                 return {kSimulatedDisk, {&Can::shows_core, "the files of our own servers"}};
             return {kSimulatedDisk, {&Can::disk_errors, "disk errors"}};
         case Rot:
@@ -89,7 +90,7 @@ Needs needs_of_disk(const DiskChange& change) {
     return {kSimulatedDisk, {&Can::lost_data, "disks that lose data"}};
 }
 
-Needs needs_of_servers(const ServerQuestion& question) {
+Needs needs_of_servers(const ServerQuestion& question, Metric metric) {
     using Kind = ServerQuestion::Kind;
     if (question.is_about_key()) return {{&Can::shows_core, "servers that show their keys"}};
     if (question.is_about_log()) return {{&Can::shows_core, "servers that show their stored log"}};
@@ -99,6 +100,10 @@ Needs needs_of_servers(const ServerQuestion& question) {
         return question.kind != Kind::Number && question.state == state;
     };
     if (is_about(ServerState::Learner)) return {kLearners};
+    if (is_about(ServerState::CaughtUp) ||
+        (question.kind == Kind::Number && metric != Metric::HighestTerm)) {
+        return {kShownState, kShownIndexes};
+    }
     const bool of_process =
         is_about(ServerState::Up) || is_about(ServerState::Down) || is_about(ServerState::Paused);
     const TargetKind who = question.target.kind;
@@ -115,19 +120,26 @@ struct ActionNeeds {
 
     // Every system has processes, links and clients. The needs of questions are added for the step.
     Needs operator()(
-        const OneOf<Crash, Pause, Resume, Partition, HealNetwork, Invoke, RunClients, RunNemesis,
-                    Mark, Expect, MeasureFigure, Choose, Always> auto&) const {
+        const OneOf<Pause, Resume, Partition, HealNetwork, Invoke, RunClients, RunNemesis, Mark,
+                    Expect, MeasureFigure, Choose, Always> auto&) const {
         return {};
+    }
+    Needs operator()(const Crash& crash) const {
+        return needs_among(
+            {{crash.cause == CrashCause::PowerCut, "", {&Can::simulated, "a loss of power"}}});
     }
     Needs operator()(const Restart& restart) const {
         return needs_among({{restart.sessions.has_value(),
                              "",
-                             {&Can::simulated, "limits that differ between servers"}}});
+                             {&Can::shows_core, "limits that differ between servers"}}});
     }
     Needs operator()(const ChangeLinks& change) const {
         return change.change == LinkChange::Quality ? needs_of_link(change.quality, "") : Needs{};
     }
-    Needs operator()(const ChangeClock&) const {
+    // Servers that share their monotonic clock still have a wall clock each, which a step moves.
+    Needs operator()(const ChangeClock& change) const {
+        if (change.step && !change.drift_ppm && !change.freeze_for && !change.strobe)
+            return {{&Can::simulated, "a simulated clock"}};
         return {{&Can::simulated, "a simulated clock"}, kOwnClocks};
     }
     Needs operator()(const StartCampaign&) const {
@@ -178,9 +190,6 @@ Needs needs_of_settings(const Setup& setup) {
     const auto is_wrong = [](const ClockSetup& own) {
         return own.quality.offset != Duration() || own.quality.drift_ppm != 0;
     };
-    const auto appends_or_deletes = [](const std::string& command) {
-        return command.find(" append ") != command.npos || command.find(" delete ") != command.npos;
-    };
     const Need earlier_log{&Can::initial_state, "a log from before the run"};
     return needs_among(
         {{setup.servers > kRealServersMax, "servers",
@@ -204,6 +213,9 @@ Needs needs_of_settings(const Setup& setup) {
          {setup.liveness.bare_majority_first, "liveness.bare_majority_first", kLeaderReplacement},
          {setup.options.lease_duration > Duration(), "options.lease_duration",
           simulated("clocks with a known error")},
+         {setup.socket_buffer_bytes != kSocketBufferBytes,
+          "socket_buffer_bytes",
+          {&Can::sockets, "a Raft with its own sockets"}},
          {setup.timers, "timers", {&Can::shows_core, "a simulated store with timers"}},
          {setup.sizes_divided_by > 1,
           "sizes_divided_by",
@@ -221,13 +233,24 @@ Needs needs_of_settings(const Setup& setup) {
          {!setup.server_sessions.empty(), "server_sessions",
           simulated("limits that differ between servers")},
          {std::ranges::any_of(setup.message_faults, between_servers), "message_fault",
-          simulated("faults of single messages between servers")},
-         {std::ranges::any_of(setup.workload.commands, appends_or_deletes),
+          simulated("faults of single messages between servers")}});
+}
+
+Needs needs_of_clients(const WorkloadSetup& workload) {
+    const auto sends = [&](const char* word) {
+        return std::ranges::any_of(workload.commands, [&](const std::string& command) {
+            return command.find(word) != command.npos;
+        });
+    };
+    return needs_among(
+        {{sends(" append ") || sends(" delete "),
           "clients.command",
           {&Can::uses_our_machine, "appends and deletes"}},
+         {sends(" cas "), "clients.command", {&Can::cas, "compare-and-set"}},
          // Only the log tells whether the servers had forgotten the id of a repeated command.
-         {setup.workload.repeats > 0, "clients.repeats",
-          simulated("commands that are repeated by their id")}});
+         {workload.repeats > 0,
+          "clients.repeats",
+          {&Can::simulated, "commands that are repeated by their id"}}});
 }
 
 Needs needs_of_declaration(Declaration declaration) {
@@ -289,7 +312,7 @@ Needs needs_of_nemesis(const NemesisSetup& nemesis, const Setup& setup) {
 }  // namespace
 
 Needs needs_of(const Expect& question) {
-    if (question.of) return needs_of_servers(*question.of);
+    if (question.of) return needs_of_servers(*question.of, question.metric);
     // The status of a real server does not have this number.
     const Need counted{&Can::simulated, facts_of(question.metric).words};
     using enum Metric;
@@ -305,9 +328,10 @@ Needs needs_of(const Expect& question) {
         case Leaders:
         case Voters:
         case HighestTerm:
+            return {kShownState};
         case Commit:
         case Behind:
-            return {kShownState};
+            return {kShownState, kShownIndexes};
         case Messages:
         case Bytes:
             return {counted};
@@ -412,6 +436,7 @@ Needs needs_of(const Setup& setup) {
     if (has_witnesses(setup)) needs.push_back({&Can::member_roles, "witnesses", "members"});
     add_needs(needs_of_first_members(setup), &needs);
     add_needs(needs_of_settings(setup), &needs);
+    add_needs(needs_of_clients(setup.workload), &needs);
     add_needs(needs_of_link(setup.network, "network"), &needs);
     for (const LinkSetup& link : setup.links)
         add_needs(needs_of_link(link.quality, "link"), &needs);

@@ -120,6 +120,7 @@ struct Setup {
     // Every message is encoded and decoded on its way. Otherwise only one in 64, and the result is
     // compared.
     bool encoded_links = false;
+    uint32_t socket_buffer_bytes = kSocketBufferBytes;
     std::vector<LinkSetup> links;
     std::vector<MessageFault> message_faults;
     DiskQuality disk;
@@ -172,6 +173,8 @@ struct Setup {
     std::vector<std::string> notices;
     // A person may have written it, so its runs list what they have not done.
     bool is_from_file = false;
+    bool is_edited = false;  // the swarm has drawn it, and a person has changed it
+    bool has_requirements() const { return is_from_file || is_edited; }
     std::map<std::string, std::vector<uint32_t>> lines;  // of its outermost blocks; see place_of
     // The seeds that are always run, for example because they once failed. Without effect on a run.
     std::vector<uint64_t> seeds;

@@ -137,6 +137,7 @@ WorldSetup world_setup(const Setup& setup, const Libraries& libraries, RealServe
         node.sessions = setup.sessions;
         node.machine = setup.machine;
         node.server = server;
+        node.socket_buffer_bytes = setup.socket_buffer_bytes;
         if (!members.contains(node.options.id)) continue;
         node.initial.configuration = members;
         if (past) begin_after(*past, &node);

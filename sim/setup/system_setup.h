@@ -1,17 +1,20 @@
-// Servers of a shared library (core/system), or real processes, instead of our simulated core.
+// Servers of a shared library (core/system) or an executable (sim/exec), or real processes, instead
+// of our simulated core.
 #pragma once
 
 #include <string>
 #include <vector>
 
+#include "sim/exec/executable.h"
 #include "sim/record/run_record.h"
 #include "sim/world/capabilities.h"
 
 namespace wavetank {
 
 struct SystemSetup {
-    std::string library;  // empty: our own core
-    std::string upgrade;  // what a server runs after a restart; empty: the same
+    std::string library;  // the file of --system, which may also describe the executable
+    // The library or the command that a server runs after a restart; empty: the same.
+    std::string upgrade;
     LibraryExports exports = {};
     // What was removed from the scenario, because the library cannot do it (systems.h).
     std::vector<Unmet> left_out = {};
@@ -23,8 +26,12 @@ struct SystemSetup {
     // What the scenario needs and real servers do not have, with its line; empty: nothing.
     std::string not_real = {};
 
-    // True if there is no library.
-    bool empty() const { return library.empty(); }
+    Executable executable = {};
+    RealInputs inputs = {};  // of the executable
+
+    bool is_executable() const { return !executable.command.empty(); }
+    // True for our own core.
+    bool empty() const { return library.empty() && !is_executable(); }
     Capabilities can() const {
         if (real) return capabilities_of_real_servers(hosts.empty());
         return empty() ? capabilities_of_own_core() : capabilities_of_library(exports);

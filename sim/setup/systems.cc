@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "sim/exec/executable_plan.h"
 #include "sim/fault/targets.h"
 #include "sim/setup/needs.h"
 #include "sim/setup/start.h"
@@ -19,7 +20,22 @@ static void leave_out(RequirementKind kind, const char* block, const std::string
          place_of(*setup, block) + ": the system does not support " + name + "; remove it", true});
 }
 
+// A server without a disk cannot survive a crash, so it is paused instead.
+static void leave_out_restarts(Setup* setup) {
+    std::erase_if(setup->timeline, [](const Step& step) {
+        return step.action && (std::holds_alternative<Crash>(*step.action) ||
+                               std::holds_alternative<Restart>(*step.action));
+    });
+    if (!setup->nemesis) return;
+    NemesisSetup& nemesis = *setup->nemesis;
+    for (uint32_t* weight : {&nemesis.crash, &nemesis.crash_leader, &nemesis.crash_several,
+                             &nemesis.crash_loop, &nemesis.lag_disk, &nemesis.old_messages})
+        nemesis.pause += std::exchange(*weight, 0);
+    nemesis.crash_at_writes = 0;
+}
+
 void leave_out_impossible_faults(Setup* setup) {
+    if (!setup->is_from_file && !has_disk(setup->system.executable)) leave_out_restarts(setup);
     const Capabilities can = setup->system.can();
     const auto note_if = [setup](bool was_there, const char* name) {
         if (was_there) leave_out(RequirementKind::OfFault, "nemesis", name, setup);
@@ -68,6 +84,7 @@ void fit_clients_to_store(Setup* setup) {
     const bool is_usual_mix = workload.mix == OperationMix();
     remove(&workload.mix.append, "append", is_usual_mix);
     remove(&workload.mix.erase, "erase", is_usual_mix);
+    if (!setup->system.can().cas) remove(&workload.mix.cas, "cas", is_usual_mix);
     remove(&workload.repeats, "repeats", false);  // the store has no request ids
 }
 
@@ -91,6 +108,7 @@ void leave_out_impossible_parts(Setup* setup) {
         NemesisSetup& nemesis = *setup->nemesis;
         setup->disk.storage = StorageKind::Sqlite;
         nemesis.rot_disk = std::max(nemesis.rot_disk, nemesis.fail_disk);
+        nemesis.fill_disk = std::max(nemesis.fill_disk, nemesis.fail_disk);
         nemesis.lose_disk = std::max(nemesis.lose_disk, nemesis.swap_disk);
     }
     leave_out_impossible_faults(setup);
@@ -102,6 +120,7 @@ void leave_out_impossible_parts(Setup* setup) {
     setup->liveness.fast_links_and_disks = true;
     setup->liveness.stuck_after = seconds(60) + setup->options.election_timeout_max * 10;
     setup->liveness.bare_majority_first = can.replaces_leaders;
+    if (!can.sockets) setup->socket_buffer_bytes = kSocketBufferBytes;
     setup->processor.reset();  // a library gets its inputs one by one anyway
     setup->past_entries = 0;
     setup->initial.clear();
@@ -109,13 +128,6 @@ void leave_out_impossible_parts(Setup* setup) {
     std::erase_if(setup->timeline,
                   [&](const Step& step) { return is_unmet(needs_of(step, *setup)); });
     setup->workload.size_may_be_refused = setup->workload.value_bytes > 0;
-    // Hold-ups wait for the first write, which dense faults from the start would often prevent.
-    if (setup->hold_ups && setup->nemesis && setup->timeline.empty()) {
-        const Duration calm =
-            std::min(setup->options.election_timeout_max * 4, setup->duration / 2);
-        setup->timeline = {{.action = RunNemesis{false}, .label = "step 1"},
-                           {.at = calm, .action = RunNemesis{true}, .label = "step 2"}};
-    }
     // What is left may be calm, but was drawn without time for a first election. Elections can also
     // fail again and again. Then the operations of the recovery are the test.
     if (setup->nemesis) return;

@@ -21,7 +21,11 @@
 #include "core/base/text.h"
 #include "sim/linux/sim_linux.h"
 #include "sim/linux/socket.h"
+#include "sim/loader/adapter_call.h"
+#include "sim/loader/kept_copies.h"
 #include "sim/loader/system_call_trap.h"
+#include "sim/threads/interpreter_files.h"
+#include "sim/threads/signal_calls.h"
 #include "sim/threads/thread_words.h"
 #include "sim/threads/threaded_process.h"
 
@@ -33,43 +37,79 @@ namespace {
 
 using CallArguments = std::array<long, 6>;
 
-uintptr_t (*other_replacement)(std::string_view) = nullptr;
+// Shorter than any real call, but a clock with microseconds shows it.
+constexpr Duration kTimeOfCall = microseconds(1);
+constexpr const char* kNeedsThreads =
+    ". That is simulated only if the library exports wavetank_threads, in C++ as extern \"C\" "
+    "(docs/threads.md)";
+
+std::array<uintptr_t (*)(std::string_view), 2> other_replacements = {};  // without and with threads
+bool has_loaded_code = false;                                            // with dlopen, in this run
+struct OpenStream {
+    FILE* stream;
+    const LinuxProcess* owner;  // null: it has crashed
+};
+std::vector<OpenStream> open_streams;
+
+bool runs_threads() {
+    return ThreadedProcess::running != nullptr;
+}
 
 template <class Function>
 Function* replaced(const char* name) {
     // NOLINTNEXTLINE(performance-no-int-to-ptr): the tables have numbers.
-    return reinterpret_cast<Function*>(other_replacement(name));
+    return reinterpret_cast<Function*>(other_replacements[runs_threads() ? 1 : 0](name));
 }
 
 LinuxProcess& own_process() {
-    return this_process().own_linux.value();
+    return *LinuxProcess::running;
 }
 
-[[noreturn]] void end_as_not_simulated(const std::string& deed) {
+[[noreturn]] void end_without_threads(const std::string& deed) {
     SystemCallTrap::end();
-    const std::string place = in_function(scheduler());
-    end_as_unknown(fmt::format("a server{}{} {}. Wavetank cannot simulate that",
-                               place.empty() ? "" : ",", place.empty() ? "" : place + ",", deed));
+    end_as_unknown("a server " + deed + kNeedsThreads);
 }
 
 // Returns the result, or a negative errno.
 long perform(long number, const CallArguments& arguments) {
     SystemCall call{number, arguments};
-    const auto attempt = [&, &calls = *own_process().port.calls] {
+    const auto attempt = [&, &port = own_process().port] {
         const SystemCallTrap trap(false);
         const int error_number = errno;
-        const long result = calls.call(call);
+        const long result = port.call(call);
         errno = error_number;
         return result;
     };
     long result = attempt();
     for (; result == kCallWaits; result = attempt()) {
+        if (!runs_threads()) end_without_threads("waits in " + name_of_system_call(number));
+        if (call.sync == 0 && scheduler().self().must_cancel()) {
+            call.number = SYS_getuid;  // a call that does nothing ends the one that has waited
+            attempt();
+            end_if_cancelled();
+        }
         scheduler().wait({call.sync != 0 ? ThreadWait::Disk : ThreadWait::Descriptor, call.awaited,
                           call.deadline});
     }
+    if (raises_sigpipe(call, result)) raise_sigpipe(name_of_system_call(number));
     if (result != kCallNotSimulated) return result;
     end_as_not_simulated(call.deed.empty() ? "makes the system call " + name_of_system_call(number)
                                            : call.deed);
+}
+
+// Servers without threads share their globals, and so the memory that is in no file.
+long perform_without_threads(long number, const CallArguments& arguments) {
+    if (number == SYS_clone || number == SYS_clone3) end_without_threads("starts a thread");
+    if (number == SYS_nanosleep || number == SYS_clock_nanosleep) end_without_threads("sleeps");
+    const bool maps = number == SYS_mmap;
+    if (!maps && number != SYS_munmap && number != SYS_mremap && number != SYS_mprotect)
+        return perform(number, arguments);
+    const bool maps_file = maps && (arguments[3] & MAP_ANONYMOUS) == 0;
+    own_process().has_mapped_file |= maps_file;
+    if (maps_file) return perform(number, arguments);
+    const long result =
+        !maps && own_process().has_mapped_file ? perform(number, arguments) : -EFAULT;
+    return result == -EFAULT ? SystemCallTrap::pass(number, arguments) : result;
 }
 
 long as_in_c(long result) {
@@ -85,28 +125,39 @@ bool is_of_threads(long number) {
 }
 
 void before_system_call() {
-    scheduler().switch_point("before a system call");
+    if (runs_threads()) scheduler().switch_point("before a system call");
+    own_process().spend(kTimeOfCall);
+}
+
+// What a library prints often depends on the environment, which must not change the run.
+bool prints(long number, const CallArguments& arguments) {
+    return (number == SYS_write || number == SYS_writev) &&
+           static_cast<uint32_t>(arguments[0]) <= STDERR_FILENO;
 }
 
 // A call that the server's own code makes.
 long perform_for_server(long number, CallArguments arguments) {
     const auto [a, b, c, d, e, f] = arguments;
-    if (number == SYS_clock_nanosleep)
+    if (const auto result = call_for_signals(number, arguments)) return *result;
+    // The server may have led its output to a file.
+    if (number == SYS_fsync &&
+        (static_cast<int>(a) == STDOUT_FILENO || static_cast<int>(a) == STDERR_FILENO))
+        return 0;
+    if (number == SYS_clock_nanosleep && runs_threads())
         return -replaced<int(long, long, long)>("clock_nanosleep")(a, b, c);
     if (is_of_threads(number)) {
         const long result = replaced<long(long, long, long, long, long, long, long)>("syscall")(
             number, a, b, c, d, e, f);
         return result == -1 ? -errno : result;
     }
-    if (number == SYS_mmap && a == 0) {
+    if (number == SYS_mmap && a == 0 && runs_threads()) {
         arguments[0] =
             static_cast<long>(own_process().mappings.suggest(static_cast<std::size_t>(b)));
     }
-    // What a library prints often depends on the environment, which must not change the run.
-    const bool prints =
-        (number == SYS_write || number == SYS_writev) && static_cast<uint32_t>(a) <= STDERR_FILENO;
-    if (!prints) before_system_call();
-    return perform(number, arguments);
+    // An allocator that all servers share maps its memory at times that no seed decides.
+    const bool is_shared = !runs_threads() && (number == SYS_mmap || number == SYS_munmap);
+    if (!prints(number, arguments) && !is_shared) before_system_call();
+    return runs_threads() ? perform(number, arguments) : perform_without_threads(number, arguments);
 }
 
 // The C library is shared with this program and all servers, so its memory, locks and signals are
@@ -119,8 +170,14 @@ long on_trap(long number, const CallArguments& arguments, bool of_c_library) {
     if (number == SYS_mmap && (arguments[3] & MAP_ANONYMOUS) == 0) return -ENOSYS;  // it then reads
     // It asks the system's log and the cache of names, and does without them.
     if (number == SYS_socket && static_cast<int>(arguments[0]) == AF_UNIX) return -EAFNOSUPPORT;
-    const bool is_real = is_of_threads(number) || std::ranges::count(kReal, number) > 0;
-    return is_real ? SystemCallTrap::pass(number, arguments) : perform(number, arguments);
+    if (number == SYS_rt_sigaction && arguments[0] == SIGPIPE)
+        return call_for_signals(number, arguments).value_or(0);
+    if (is_of_threads(number) || std::ranges::count(kReal, number) > 0)
+        return SystemCallTrap::pass(number, arguments);
+    if (number == SYS_write && !prints(number, arguments)) own_process().spend(kTimeOfCall);
+    if (runs_threads()) return perform(number, arguments);
+    const auto simulate = [&] { return perform_without_threads(number, arguments); };
+    return has_loaded_code ? call_of_interpreter(number, arguments, simulate) : simulate();
 }
 
 long any_system_call(long number, long a, long b, long c, long d, long e, long f) {
@@ -140,21 +197,21 @@ long open_by_path(long path, long flags, long mode) {
 }
 
 void* look_up_with_linux(void* handle, const char* name) {
-    return look_up_for(__builtin_return_address(0), handle, name,
-                       linux_replacement(name, other_replacement));
+    return look_up_for(
+        __builtin_return_address(0), handle, name,
+        linux_replacement(name, other_replacements[runs_threads() ? 1 : 0], runs_threads()));
 }
 
-// A backtrace of Rust would be empty here, but its work would change the run.
-char* variable_of_environment(const char* name) {
-    constexpr auto kOfProcess = std::getenv;
-    const std::string_view text = name;
-    return text.starts_with("RUST_") && text.ends_with("BACKTRACE") ? nullptr : kOfProcess(name);
+void* load_code(const char* name, int flags) {
+    void* handle = open_for(__builtin_return_address(0), name, flags);
+    has_loaded_code |= handle != nullptr && name != nullptr;
+    return handle;
 }
 
 // --- Streams ---
 
 FILE* kept_stream(FILE* stream) {
-    if (stream != nullptr) own_process().streams.push_back(stream);
+    if (stream != nullptr) open_streams.push_back({stream, &own_process()});
     return stream;
 }
 FILE* open_own_stream(const char* path, const char* mode) {
@@ -165,13 +222,18 @@ FILE* open_own_stream(const char* path, const char* mode) {
 bool is_standard(const FILE* stream) {
     return stream == stdin || stream == stdout || stream == stderr;
 }
+// The file for a standard stream is made, but what the server prints still goes to the runner.
 FILE* reopen_own_stream(const char* path, const char* mode, FILE* stream) {
-    return is_standard(stream) ? stream : std::freopen(path, mode, stream);
+    if (!is_standard(stream)) return std::freopen(path, mode, stream);
+    if (stream == stdin || path == nullptr || std::string_view(path).starts_with("/dev/"))
+        return stream;
+    if (FILE* file = std::fopen(path, mode)) std::fclose(file);
+    return stream;
 }
 // The C library's lock of a stream excludes no simulated thread. It is needed if a write waits.
 int on_stream_lock(const char* function, FILE* stream) {
     constexpr pthread_mutex_t kUnlocked = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP;
-    if (is_standard(stream)) return 0;
+    if (is_standard(stream) || !runs_threads()) return 0;
     pthread_mutex_t& lock = own_process().stream_locks.try_emplace(stream, kUnlocked).first->second;
     return replaced<int(pthread_mutex_t*)>(function)(&lock);
 }
@@ -193,14 +255,16 @@ int print_to_stream(FILE* stream, const char* format, ...) {
 int close_own_stream(FILE* stream) {
     if (is_standard(stream)) return 0;
     before_system_call();
-    std::erase(own_process().streams, stream);
+    std::erase_if(open_streams, [=](const OpenStream& each) { return each.stream == stream; });
     return std::fclose(stream);
 }
 // Null stands for all streams, but the C library also knows those of other servers.
 int flush_own_streams(FILE* stream) {
     if (stream != nullptr) return with_stream_lock(stream, [=] { return std::fflush(stream); });
     int result = 0;
-    for (FILE* each : std::vector(own_process().streams)) result |= std::fflush(each);
+    for (const OpenStream& each : std::vector(open_streams)) {
+        if (each.owner == &own_process()) result |= std::fflush(each.stream);
+    }
     return result;
 }
 
@@ -266,7 +330,7 @@ int name_of_address(const sockaddr* address, socklen_t size, char* host, socklen
 // --- The end of the process ---
 
 void stop_if_allowed(bool exits) {
-    if (scheduler().in_thread() && own_process().port.may_stop(exits)) own_process().stop();
+    if (own_process().port.may_stop(exits)) own_process().port.stop();
     SystemCallTrap::end();
 }
 // With a call that may return, this leaves no frame of ours as the place of the crash.
@@ -285,6 +349,7 @@ void fail_assertion(const char* condition, const char* file, unsigned line, cons
 }
 void exit_or_stop(int status) {
     stop_if_allowed(true);
+    AdapterCall::on_crash();
     std::fflush(stdout);
     ::_exit(status);
 }
@@ -354,7 +419,8 @@ void add_system_calls(const Adder& add) {
     add(as_system_call<SYS_mkdir>, {"mkdir"});
     add(as_system_call<SYS_rmdir>, {"rmdir"});
     add(as_system_call<SYS_access>, {"access"});
-    add(as_system_call<SYS_stat>, {"stat", "stat64", "lstat", "lstat64"});
+    add(as_system_call<SYS_stat>, {"stat", "stat64"});
+    add(as_system_call<SYS_lstat>, {"lstat", "lstat64"});
 #endif
     add(as_system_call<SYS_mmap>, {"mmap", "mmap64"});
     add(as_system_call<SYS_munmap>, {"munmap"});
@@ -368,7 +434,8 @@ void add_other_functions(const Adder& add) {
         {"eventfd_read"});
     add(+[](int it, eventfd_t count) { return before_system_call(), ::eventfd_write(it, count); },
         {"eventfd_write"});
-    add(variable_of_environment, {"getenv"});
+    add(load_code, {"dlopen"});
+    add(describe_address, {"dladdr"});
     add(reopen_own_stream, {"freopen", "freopen64"});
     add(+[](FILE* it) { return on_stream_lock("pthread_mutex_lock", it); }, {"flockfile"});
     add(+[](FILE* it) { return on_stream_lock("pthread_mutex_trylock", it); }, {"ftrylockfile"});
@@ -384,7 +451,6 @@ void add_other_functions(const Adder& add) {
     add(print_to_stream, {"fprintf"});
     add(succeed, {"openlog", "syslog", "__syslog_chk", "vsyslog", "__vsyslog_chk", "closelog"});
     add(resolve_to_buffer, {"gethostbyname_r"});
-    add(+[] { end_as_not_simulated("calls getifaddrs"); }, {"getifaddrs"});
     add(fail_assertion, {"__assert_fail"});
     add(complain_and_exit<::vwarn>, {"err"});
     add(complain_and_exit<::vwarnx>, {"errx"});
@@ -406,38 +472,88 @@ void add_other_functions(const Adder& add) {
     add(name_of_address, {"getnameinfo"});
     // The trap would catch these where no caller can be found.
     add(+[] { end_as_not_simulated("starts a program"); },
-        {"system", "popen", "fork", "vfork", "posix_spawn", "posix_spawnp"});
+        {"system", "popen", "vfork", "posix_spawn", "posix_spawnp"});
+    add(+[] { end_as_not_simulated("calls fork"); }, {"fork", "daemon"});
+    add(+[] { end_as_not_simulated("calls sem_open"); }, {"sem_open"});
     add(abort_or_stop, {"abort"});
     add(exit_or_stop, {"exit", "_exit", "_Exit", "quick_exit"});
 }
 
+// Without the trap, most calls for a file or a socket would reach the real machine.
+void refuse_files_and_sockets(const Adder& add) {
+    add(
+        +[] {
+            end_as_unknown(
+                "a server uses files or sockets. For that, Wavetank needs seccomp and the Syscall "
+                "User Dispatch of Linux 5.11 on x86-64, which this machine refuses");
+        },
+        // clang-format off
+        {"open", "open64", "__open_2", "__open64_2", "openat", "openat64", "__openat_2",
+         "__openat64_2", "creat", "creat64", "fopen", "fopen64", "freopen", "freopen64", "opendir",
+         "scandir", "scandir64", "tmpfile", "tmpfile64", "mkstemp", "mkstemp64", "mkostemp",
+         "mkostemp64", "mkstemps", "mkstemps64", "mkdtemp", "mkdir", "mkdirat", "mkfifo", "remove",
+         "renameat2", "linkat", "symlink", "symlinkat", "truncate", "truncate64", "chdir", "chmod",
+         "fchmodat", "chown", "utimensat", "shm_open", "memfd_create", "socket", "getifaddrs", "socketpair", "pipe",
+         "pipe2", "eventfd", "epoll_create", "epoll_create1", "timerfd_create", "signalfd",
+         "_ZNSt13basic_filebufIcSt11char_traitsIcEE4openEPKcSt13_Ios_Openmode"});
+    // clang-format on
+}
+
 }  // namespace
 
-LinuxProcess::LinuxProcess(uint32_t server, LinuxPort& its_port, std::function<void()> its_stop)
-    : port(its_port), stop(std::move(its_stop)), mappings(server, AddressRange::Use::Mappings) {
-    if (SystemCallTrap::install(on_trap)) return;
-    end_as_unknown(
-        "WT_OWN_SOCKETS_AND_FILES needs the Syscall User Dispatch of Linux 5.11, which this "
-        "machine refuses");
+void end_as_not_simulated(const std::string& deed) {
+    SystemCallTrap::end();
+    const std::string place = runs_threads() ? in_function(scheduler()) : "";
+    end_as_unknown(fmt::format("a server{}{} {}. Wavetank cannot simulate that",
+                               place.empty() ? "" : ",", place.empty() ? "" : place + ",", deed));
 }
 
-LinuxProcess::~LinuxProcess() {
-    port.wake = nullptr;
-    for (FILE* stream : streams) {
-        ::__fpurge(stream);
-        stream->_fileno = -1;
-        std::fclose(stream);
-    }
+void LinuxProcess::drop_streams(bool frees) {
+    std::erase_if(open_streams, [&](OpenStream& each) {
+        if (each.owner != this) return false;
+        ::__fpurge(each.stream);
+        each.stream->_fileno = -1;
+        each.owner = nullptr;
+        if (frees) std::fclose(each.stream);
+        return frees;
+    });
 }
 
-uintptr_t linux_replacement(std::string_view name, uintptr_t (*others)(std::string_view)) {
+void LinuxProcess::spend(Duration span) {
+    if (runs_threads() && !scheduler().in_thread()) return;
+    const Instant now = port.spend(span);
+    if (runs_threads()) scheduler().pass_time(now);
+}
+
+uintptr_t refusal_of_machine(std::string_view name) {
+    CallTable table;
+    refuse_files_and_sockets({table});
+    const auto found = table.find(name);
+    return found != table.end() ? found->second : 0;
+}
+
+void reset_linux_calls() {
+    std::erase_if(open_streams, [](const OpenStream& each) {
+        if (each.owner != nullptr) return false;
+        ::__fpurge(each.stream);
+        std::fclose(each.stream);
+        return true;
+    });
+    has_loaded_code = false;
+    reset_signals();
+}
+
+uintptr_t linux_replacement(std::string_view name, uintptr_t (*others)(std::string_view),
+                            bool has_threads) {
     static const CallTable kTable = [] {
         CallTable table;
         add_system_calls({table});
         add_other_functions({table});
+        add_signal_calls(table);
+        if (!SystemCallTrap::install(on_trap)) refuse_files_and_sockets({table});
         return table;
     }();
-    other_replacement = others;
+    other_replacements[has_threads ? 1 : 0] = others;
     const auto found = kTable.find(name);
     return found != kTable.end() ? found->second : others(name);
 }

@@ -1,5 +1,5 @@
-// Leads the system calls of a library with WT_OWN_SOCKETS_AND_FILES to the simulated Linux, and
-// lets its threads wait there.
+// Leads the system calls of a library to the simulated Linux, and lets its threads wait there. A
+// library without threads cannot wait, except for its disk.
 //
 // The frequent functions of the C library are replaced. All others run unchanged, and their system
 // calls are trapped (sim/loader/system_call_trap.h). That is slower, but no call gets past it.
@@ -11,40 +11,66 @@
 #include <cstdio>
 #include <functional>
 #include <map>
+#include <string>
 #include <string_view>
-#include <vector>
 
+#include "sim/linux/system_call.h"
 #include "sim/threads/server_memory.h"
 
 namespace wavetank {
 
-class SimLinux;
+// What a library has of its machine.
+class LinuxPort {
+ public:
+    virtual ~LinuxPort() = default;
 
-// What one start of a server has of the simulated Linux.
-struct LinuxPort {
-    SimLinux* calls = nullptr;
+    // As SimLinux::call.
+    virtual long call(SystemCall& call) = 0;
+    // The library's code has taken this long. Returns the time on its clock.
+    virtual Instant spend(Duration span) = 0;
+    // CLOCK_REALTIME minus CLOCK_MONOTONIC.
+    virtual Duration wall_ahead() = 0;
     // The library ends its process, by `exit` or else by `abort`. True if that counts as wt_stop.
-    std::function<bool(bool exits)> may_stop;
-    // For LinuxHost::wake. The server sets it while it exists.
-    std::function<void(const void*)> wake;
+    virtual bool may_stop(bool exits) = 0;
+    // Does not return. Requires may_stop.
+    virtual void stop() = 0;
+    // True if the runtime of the library's language ignores SIGPIPE before `main` begins.
+    virtual bool ignores_sigpipe() = 0;
+
+    // For LinuxHost::wake. A server with threads sets it while it exists.
+    std::function<void(const void*)> wake_threads;
 };
 
-// What the C library and the real machine keep for such a server.
+// What the C library and the real machine keep for one start of a server.
 struct LinuxProcess {
-    LinuxProcess(uint32_t server, LinuxPort& its_port, std::function<void()> its_stop);
-    // A crash loses what the streams have not written.
-    ~LinuxProcess();
-    LinuxProcess(const LinuxProcess&) = delete;
-    LinuxProcess& operator=(const LinuxProcess&) = delete;
+    LinuxProcess(uint32_t server, LinuxPort& its_port)
+        : port(its_port), mappings(server, AddressRange::Use::Mappings) {}
+
+    // A crash loses what the streams have not written. Without threads, a global may still point to
+    // one of them, so they are freed only by reset_linux_calls.
+    void drop_streams(bool frees);
+    // Code that is in no thread takes no time, because its calls must not change the run.
+    void spend(Duration span);
 
     LinuxPort& port;
-    const std::function<void()> stop;  // does not return
     AddressRange mappings;
-    std::vector<FILE*> streams;
-    std::map<FILE*, pthread_mutex_t> stream_locks;  // its order has no effect
+    std::map<FILE*, pthread_mutex_t> stream_locks = {};  // its order has no effect
+    bool has_mapped_file = false;
+
+    // Of the library whose code runs, or of the machine on which it is loaded.
+    static inline LinuxProcess* running = nullptr;
 };
 
-// As threaded_replacement, which gives `others`.
-uintptr_t linux_replacement(std::string_view name, uintptr_t (*others)(std::string_view));
+// What a library calls instead of an imported function; zero if there is nothing. `others` has the
+// replacements that come after these.
+uintptr_t linux_replacement(std::string_view name, uintptr_t (*others)(std::string_view),
+                            bool has_threads);
+// For a machine that cannot catch system calls: a function that ends the run as UNKNOWN, if the
+// named one opens a file or a socket. Otherwise zero.
+uintptr_t refusal_of_machine(std::string_view name);
+// Gives what the servers of a library without threads share the state of a new process.
+void reset_linux_calls();
+// Ends the run as UNKNOWN. `deed` is what the server does, such as "starts a program".
+[[noreturn]] void end_as_not_simulated(const std::string& deed);
 
 }  // namespace wavetank

@@ -14,8 +14,8 @@ namespace {
 constexpr Instant kOnlyTry{-1};
 constexpr Instant kInvalid{-2};  // the call fails
 
-Instant deadline(clockid_t clock, const timespec* when) {
-    return is_valid(when) ? this_process().time_of(clock, when) : kInvalid;
+ThreadDeadline deadline(clockid_t clock, const timespec* when) {
+    return is_valid(when) ? ThreadedProcess::time_of(clock, when) : kInvalid;
 }
 
 // Waits until `is_free`. Returns an error number.
@@ -25,6 +25,7 @@ int await(const ThreadWait& wait, const IsFree& is_free) {
     if (wait.until == kInvalid) return wait.kind == ThreadWait::Mutex && is_free() ? 0 : EINVAL;
     while (!is_free()) {
         if (wait.until == kOnlyTry) return EBUSY;
+        if (wait.kind == ThreadWait::Semaphore) end_if_cancelled();
         if (!scheduler().wait(wait) && !is_free()) return ETIMEDOUT;
     }
     return 0;
@@ -40,7 +41,7 @@ bool passes(int owner) {
 
 // --- Mutexes: `owner` is the number of a thread, or zero. ---
 
-int take(int* owner, Instant until) {
+int take(int* owner, ThreadDeadline until) {
     const int error = await({ThreadWait::Mutex, owner, until, owner}, [&] { return *owner == 0; });
     if (error != 0) return error;
     *owner = scheduler().self().number;
@@ -58,7 +59,7 @@ int kind_of(const pthread_mutex_t* mutex) {
     return mutex->__data.__kind & 3;  // as pthread_mutex_init has set it
 }
 
-int take_mutex(pthread_mutex_t* mutex, Instant until) {
+int take_mutex(pthread_mutex_t* mutex, ThreadDeadline until) {
     if (mutex->__data.__owner == scheduler().self().number) {
         if (kind_of(mutex) == PTHREAD_MUTEX_ERRORCHECK && until != kOnlyTry) return EDEADLK;
         if (kind_of(mutex) == PTHREAD_MUTEX_RECURSIVE) {
@@ -69,7 +70,7 @@ int take_mutex(pthread_mutex_t* mutex, Instant until) {
     return take(&mutex->__data.__owner, until);
 }
 
-int lock_mutex(pthread_mutex_t* mutex, Instant until) {
+int lock_mutex(pthread_mutex_t* mutex, ThreadDeadline until) {
     if (passes(mutex->__data.__owner)) return 0;
     scheduler().switch_point("before a lock");
     return take_mutex(mutex, until);
@@ -95,7 +96,7 @@ int unlock_mutex(pthread_mutex_t* mutex) {
     return error;
 }
 
-int lock_spin(int* owner, Instant until) {
+int lock_spin(int* owner, ThreadDeadline until) {
     if (passes(*owner)) return 0;
     scheduler().switch_point("before a lock");
     return take(owner, until);
@@ -115,7 +116,7 @@ struct SharedLock {
     int readers;
 };
 
-int lock_shared(SharedLock* lock, bool writes, Instant until) {
+int lock_shared(SharedLock* lock, bool writes, ThreadDeadline until) {
     if (passes(lock->writer)) return 0;
     scheduler().switch_point("before a lock");
     if (lock->writer == scheduler().self().number && until != kOnlyTry) return EDEADLK;
@@ -166,9 +167,13 @@ int wait_on_clock(const clockid_t* condition, pthread_mutex_t* mutex, clockid_t 
     if (!is_valid(when)) return EINVAL;
     // A thread that signals without the mutex may be missed here.
     scheduler().switch_point("before a wait");
+    end_if_cancelled();
     if (const int error = give_up_mutex(mutex); error != 0) return error;
     const bool woken = scheduler().wait({ThreadWait::Condition, condition, deadline(clock, when)});
     take_mutex(mutex, Instant::never());
+    // A thread that is cancelled must not use up a signal.
+    if (scheduler().self().must_cancel()) scheduler().wake(condition);
+    end_if_cancelled();
     return woken ? 0 : ETIMEDOUT;
 }
 int wait_until(const clockid_t* condition, pthread_mutex_t* mutex, const timespec* when) {
@@ -191,7 +196,7 @@ int signal_all(const void* object) {
 
 // --- Semaphores, barriers, and what is done once ---
 
-int take_unit(int* units, Instant until) {
+int take_unit(int* units, ThreadDeadline until) {
     scheduler().switch_point("before a wait");
     const int error = await({ThreadWait::Semaphore, units, until}, [&] { return *units > 0; });
     if (error == 0) --*units;
@@ -286,7 +291,7 @@ int simulated_futex(const int* word, int operation, int value, const timespec* w
         threads.switch_point("before a wait");
         if (!is_valid(when)) return with_errno(EINVAL);
         if (*word != value) return with_errno(EAGAIN);
-        const Instant until =
+        const ThreadDeadline until =
             command == FUTEX_WAIT ? this_process().after(when) : deadline(clock, when);
         return with_errno(threads.wait({ThreadWait::Futex, word, until}) ? 0 : ETIMEDOUT);
     }

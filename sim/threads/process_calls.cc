@@ -127,16 +127,16 @@ ThreadedProcess& this_process() {
     std::abort();
 }
 
-Instant ThreadedProcess::time_of(clockid_t clock, const timespec* when) const {
+ThreadDeadline ThreadedProcess::time_of(clockid_t clock, const timespec* when) {
     constexpr int64_t kSecondsMax = int64_t{1} << 32;  // no run gets there
     if (when == nullptr || when->tv_sec > kSecondsMax) return Instant::never();
-    Duration since_zero = seconds(std::max<int64_t>(when->tv_sec, 0)) + nanoseconds(when->tv_nsec);
-    if (clock == CLOCK_REALTIME) since_zero = since_zero - wall_ahead;
-    return Instant{} + std::max(since_zero, Duration());
+    const Duration since_zero =
+        seconds(std::max<int64_t>(when->tv_sec, 0)) + nanoseconds(when->tv_nsec);
+    return {Instant{} + std::max(since_zero, Duration()), clock == CLOCK_REALTIME};
 }
 
 Instant ThreadedProcess::after(const timespec* span) const {
-    const Instant end = time_of(CLOCK_MONOTONIC, span);
+    const Instant end = time_of(CLOCK_MONOTONIC, span).at;
     return end == Instant::never() ? end : saturated(threads.now(), end - Instant{});
 }
 
@@ -154,18 +154,15 @@ void add_process_calls(CallTable& table) {
         {"gettid", address_of(simulated_thread_id)},
         {"__libc_single_threaded", address_of(&kIsSingleThreaded)},
     });
-    // A crash calls no handler, and a signal is for this program. A std::random_device would ask
-    // the processor which source it has.
+    // A crash calls no handler. A std::random_device would ask the processor which source it has.
     for (const char* name :
-         {"__cxa_atexit", "__cxa_at_quick_exit", "on_exit", "__register_atfork", "sigaction",
-          "sigaltstack", "pthread_sigmask", "sigprocmask",
+         {"__cxa_atexit", "__cxa_at_quick_exit", "on_exit", "__register_atfork",
           "_ZNSt13random_device7_M_initERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE",
           "_ZNSt13random_device7_M_finiEv"}) {
         table[name] = address_of(succeed);
     }
     table["_ZNKSt13random_device13_M_getentropyEv"] =
         address_of(+[] { return 32.0; });  // tidy: allow-float a constant for the library
-    table["signal"] = table["__sysv_signal"] = address_of(+[]() -> void* { return nullptr; });
 }
 
 }  // namespace wavetank

@@ -102,12 +102,31 @@ SimThread* ThreadScheduler::find(int number) {
     return found == threads_.end() ? nullptr : &found->second;
 }
 
-void ThreadScheduler::run(Instant now) {
+void ThreadScheduler::set_timer(SimThread& thread) {
+    const ThreadDeadline& until = thread.wait.until;
+    thread.wakes_at = until.is_on_wall ? until.at - wall_ahead_ : until.at;
+    if (thread.wakes_at <= now_) thread.wakes_at = now_ + kMoment;
+    if (until != Instant::never()) thread.among_timers = timers_.emplace(thread.wakes_at, &thread);
+}
+
+void ThreadScheduler::follow_wall_clock(Duration wall_ahead) {
+    if (std::exchange(wall_ahead_, wall_ahead) == wall_ahead) return;
+    for (auto& [number, thread] : threads_) {
+        if (!thread.waits || !thread.wait.until.is_on_wall) continue;
+        timers_.erase(thread.among_timers);
+        set_timer(thread);
+    }
+}
+
+void ThreadScheduler::run(Instant now, Duration wall_ahead) {
     CHECK(!in_thread());
     if (now != now_) steps_ = 0;
     now_ = now;
+    follow_wall_clock(wall_ahead);
     while (!timers_.empty() && timers_.begin()->first <= now) {
-        make_ready(*timers_.begin()->second, false);
+        SimThread& thread = *timers_.begin()->second;
+        if (++thread.timeouts % 1000 == 0) thread.thousands = {thread.thousands[1], now};
+        make_ready(thread, false);
     }
     for (int last = 0; !ready_.empty() && !has_ended_;) {
         const bool chooses = options_.switches && ready_.size() > 1;
@@ -199,12 +218,19 @@ void ThreadScheduler::wake_any(const void* object) {
     make_ready(*std::next(first, static_cast<ptrdiff_t>(chosen))->second, true);
 }
 
+void ThreadScheduler::interrupt(SimThread& thread) {
+    constexpr ThreadWait::Kind kCancellable[] = {ThreadWait::Condition, ThreadWait::Descriptor,
+                                                 ThreadWait::Semaphore, ThreadWait::Join,
+                                                 ThreadWait::Sleep};
+    if (thread.waits && std::ranges::count(kCancellable, thread.wait.kind) > 0)
+        make_ready(thread, true);
+}
+
 bool ThreadScheduler::wait(ThreadWait wait) {
     if (!in_thread()) {
         end_process(*this, "wavetank_look or wavetank_entry waits; in Rust, use try_lock there");
     }
     SimThread& thread = *self_;
-    if (wait.until <= now_) wait.until = now_ + kMoment;
     const bool is_lock = wait.owner != nullptr || wait.kind == ThreadWait::Futex;
     if (wait.object != nullptr) {
         thread.losses = is_lock && wait.object == thread.wait.object ? thread.losses + 1 : 0;
@@ -215,7 +241,7 @@ bool ThreadScheduler::wait(ThreadWait wait) {
         thread.among_waiting = waiting_.emplace(wait.object, &thread);
         thread.yields = 0;
     }
-    if (wait.until != Instant::never()) thread.among_timers = timers_.emplace(wait.until, &thread);
+    set_timer(thread);
     if (wait.owner != nullptr) look_for_deadlock();
     // A thread may keep a lock for all its life.
     count_inside(thread, thread.locks > 0 && wait.kind < ThreadWait::Condition);

@@ -10,6 +10,7 @@
 
 #include <unwind.h>
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -23,6 +24,14 @@
 #include "sim/threads/server_memory.h"
 
 namespace wavetank {
+
+// A time on the server's steady clock, or on its wall clock, which may be set.
+struct ThreadDeadline {
+    constexpr ThreadDeadline(Instant when, bool on_wall = false) : at(when), is_on_wall(on_wall) {}
+    friend bool operator==(const ThreadDeadline&, const ThreadDeadline&) = default;
+    Instant at;
+    bool is_on_wall;
+};
 
 struct ThreadWait {
     enum Kind : uint8_t {
@@ -45,7 +54,7 @@ struct ThreadWait {
     };
     Kind kind = Sleep;
     const void* object = nullptr;  // for wake()
-    Instant until = Instant::never();
+    ThreadDeadline until = Instant::never();
     const int* owner = nullptr;  // the number of the only thread that can end it; or zero
 };
 
@@ -71,6 +80,11 @@ struct SimThread {
     _Unwind_Exception exit{};           // for pthread_exit
     const void* last_atomic = nullptr;  // the variable of its last atomic operation
     uint32_t atomic_repeats = 0;        // how many before were on the same
+    uint64_t blocked_signals = 0;       // bit 0 is signal 1
+    bool is_cancelled = false;
+    bool allows_cancel = true;
+    std::vector<void*> cleanups;  // of pthread_cleanup_push in C, as __pthread_unwind_buf_t
+    bool must_cancel() const { return is_cancelled && allows_cancel; }
 
     // The rest belongs to the scheduler.
     bool waits = false;
@@ -80,6 +94,10 @@ struct SimThread {
     uint32_t yields = 0;     // since it last waited for something
     uint32_t losses = 0;     // how often it was woken, but then found its lock taken again
     ThreadWait wait;
+    Instant wakes_at;  // the deadline of `wait` on the steady clock
+    // How often a wait has ended by its deadline, and the times of the last two full thousands.
+    uint64_t timeouts = 0;
+    std::array<Instant, 2> thousands = {};
     std::multimap<const void*, SimThread*>::iterator among_waiting;
     std::multimap<Instant, SimThread*>::iterator among_timers;
     FiberStack stack;
@@ -108,16 +126,20 @@ class ThreadScheduler {
 
     // --- Called between threads ---
 
-    // Runs threads until all of them wait. Times are on the server's clock.
-    void run(Instant now);
+    // Runs threads until all of them wait. Times are on the server's steady clock, and
+    // `wall_ahead` is its wall clock minus that one.
+    void run(Instant now, Duration wall_ahead);
     Instant next_timer() const;
     // True if a thread may have left the server's state half changed.
     bool is_changing() const { return inside_locks_ + held_up_ > 0; }
+    // True if one holds a lock meanwhile, so that even a getter which takes it may crash.
+    bool is_inside_lock() const { return inside_locks_ > 0; }
     // True if a thread only pauses, and will go on by itself in a moment.
     bool is_busy() const { return held_up_ + yielding_ > 0; }
     // Calls code of the library that is in no thread. Returns false if it has passed a held lock.
+    // An exception ends the process here, while the caller's AdapterCall exists.
     template <class Work>
-    bool look(const Work& work) {
+    bool look(const Work& work) noexcept {
         SimThread& before = become(onlooker_);
         passed_lock_ = false;
         work();
@@ -135,11 +157,15 @@ class ThreadScheduler {
     SimThread& self() { return *self_; }
     bool in_thread() const { return self_ != &onlooker_; }
     Instant now() const { return now_; }
+    // The present thread has taken time. Timers that are due end in the next `run`.
+    void pass_time(Instant now) { now_ = now; }
     uint32_t server() const { return options_.server; }
     // Makes up to `count` threads ready that wait for `object`, the longest waiting first.
     int wake(const void* object, int count = INT32_MAX);
     // The same for one thread, which the seed chooses.
     void wake_any(const void* object);
+    // Ends a wait that pthread_cancel(3) ends.
+    void interrupt(SimThread& thread);
 
     // The calls that are on a thread's stack, the innermost first. Requires that it has not ended.
     std::vector<LibraryCopy::Place> calls_of(int number);
@@ -172,6 +198,8 @@ class ThreadScheduler {
     void resume(SimThread& thread);
     void suspend();
     void make_ready(SimThread& thread, bool woken);
+    void set_timer(SimThread& thread);
+    void follow_wall_clock(Duration wall_ahead);
     void hold_up(const char* where);
     void tell_interruption(const std::string& what, const char* where);
     void count_inside(SimThread& thread, bool is_inside);
@@ -190,6 +218,7 @@ class ThreadScheduler {
     std::multimap<const void*, SimThread*> waiting_;  // never walked in the order of addresses
     std::multimap<Instant, SimThread*> timers_;
     Instant now_;
+    Duration wall_ahead_;
     bool has_ended_ = false;
 
     uint64_t draws_ = 0;

@@ -1,16 +1,14 @@
 // Starting, ending and naming threads, their keys, and sleeps. A pthread_t is made of the numbers
 // of the server and the thread, so every function that takes one is replaced.
-#include <poll.h>
 #include <pthread.h>
 #include <sched.h>
-#include <sys/epoll.h>
 #include <sys/prctl.h>
-#include <sys/select.h>
 #include <threads.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <climits>
+#include <csetjmp>
 #include <cstring>
 
 #include "sim/threads/thread_words.h"
@@ -37,6 +35,7 @@ int start_thread(pthread_t* id, bool detached, std::function<void()> body) {
     if (threads.all().size() >= kThreadsMax) return EAGAIN;
     SimThread& thread = threads.spawn(std::move(body));
     thread.detached = detached;
+    thread.blocked_signals = threads.self().blocked_signals;
     *id = id_of(thread);
     threads.switch_point("after starting a thread");
     return 0;
@@ -58,8 +57,10 @@ int join_on_clock(pthread_t id, void** result, clockid_t clock, const timespec* 
     if (thread == &threads.self()) return EDEADLK;
     if (thread->detached) return EINVAL;
     if (!thread->ended) {
+        end_if_cancelled();
         threads.wait(
-            {ThreadWait::Join, thread, this_process().time_of(clock, when), &thread->number});
+            {ThreadWait::Join, thread, ThreadedProcess::time_of(clock, when), &thread->number});
+        end_if_cancelled();
     }
     if (thread_with(id) == nullptr) return ESRCH;  // another thread has joined it, too
     if (!thread->ended) return ETIMEDOUT;
@@ -87,17 +88,55 @@ int detach_thread(pthread_t id) {
     return 0;
 }
 
-// As glibc does, this runs the destructors of all frames.
-[[noreturn]] void exit_thread(void* result) {
-    SimThread& thread = scheduler().self();
-    thread.result = result;
+// As glibc does, this runs the destructors of all frames. A cleanup handler of C is reached by a
+// jump, and calls this again.
+[[noreturn]] void unwind_thread() {
     const auto at_frame = [](int, _Unwind_Action actions, _Unwind_Exception_Class,
-                             _Unwind_Exception*, _Unwind_Context*, void*) {
-        if ((actions & _UA_END_OF_STACK) != 0) scheduler().end_thread();
+                             _Unwind_Exception*, _Unwind_Context* frame, void*) {
+        std::vector<void*>& cleanups = scheduler().self().cleanups;
+        const bool is_last = (actions & _UA_END_OF_STACK) != 0;
+        if (!cleanups.empty() && (is_last || _Unwind_GetCFA(frame) > address_of(cleanups.back()))) {
+            auto* place = static_cast<__jmp_buf_tag*>(cleanups.back());
+            cleanups.pop_back();
+            ::siglongjmp(place, 1);
+        }
+        if (is_last) scheduler().end_thread();
         return _URC_NO_REASON;
     };
-    _Unwind_ForcedUnwind(&thread.exit, at_frame, nullptr);
+    _Unwind_ForcedUnwind(&scheduler().self().exit, at_frame, nullptr);
     scheduler().end_thread();
+}
+
+[[noreturn]] void exit_thread(void* result) {
+    scheduler().self().result = result;
+    scheduler().self().allows_cancel = false;
+    unwind_thread();
+}
+
+// It takes effect where the thread waits or sleeps, also if that asks for asynchronous
+// cancellation.
+int cancel_thread(pthread_t id) {
+    SimThread* thread = thread_with(id);
+    if (thread == nullptr) return ESRCH;
+    thread->is_cancelled = true;
+    if (thread->allows_cancel) scheduler().interrupt(*thread);
+    return 0;
+}
+int set_cancel_state(int state, int* old) {
+    const bool allowed =
+        std::exchange(scheduler().self().allows_cancel, state == PTHREAD_CANCEL_ENABLE);
+    if (old != nullptr) *old = allowed ? PTHREAD_CANCEL_ENABLE : PTHREAD_CANCEL_DISABLE;
+    return 0;
+}
+int set_cancel_type(int, int* old) {
+    if (old != nullptr) *old = PTHREAD_CANCEL_DEFERRED;
+    return 0;
+}
+
+// Signal 0 only asks whether the thread exists.
+int signal_thread(pthread_t id, int signal) {
+    if (signal != 0) end_as_not_simulated("sends a signal to a thread");
+    return thread_with(id) == nullptr ? ESRCH : 0;
 }
 
 // C11 has a number as the result of a thread.
@@ -189,61 +228,41 @@ int at_end_of_thread(void (*run)(void*), void* argument) {
 
 // --- Sleeps ---
 
+void sleep_until(ThreadDeadline until) {
+    end_if_cancelled();
+    scheduler().wait({.until = until});
+    end_if_cancelled();
+}
 int sleep_on_clock(clockid_t clock, int flags, const timespec* span) {
     if (span->tv_sec < 0 || span->tv_nsec < 0 || span->tv_nsec >= seconds(1).nanos) return EINVAL;
-    ThreadedProcess& process = this_process();
     const bool is_absolute = (flags & TIMER_ABSTIME) != 0;
-    process.threads.wait(
-        {.until = is_absolute ? process.time_of(clock, span) : process.after(span)});
+    sleep_until(is_absolute ? ThreadedProcess::time_of(clock, span) : this_process().after(span));
     return 0;
 }
 int sleep_for_span(const timespec* span) {
     return with_errno(sleep_on_clock(CLOCK_MONOTONIC, 0, span));
 }
 int sleep_for(Duration span) {
-    scheduler().wait({.until = scheduler().now() + span});
+    sleep_until(scheduler().now() + span);
     return 0;
 }
 int yield_thread() {
     scheduler().yield();
     return 0;
 }
-// Null: for ever.
-int sleep_unless_null(const timespec* span) {
-    if (span != nullptr) return sleep_for_span(span);
-    while (true) scheduler().wait({});
-}
-// Without files, these are sleeps.
-int poll_files(pollfd* files, nfds_t count, int millis) {
-    if (count != 0) return ::poll(files, count, millis);
-    return millis >= 0 ? sleep_for(milliseconds(millis)) : sleep_unless_null(nullptr);
-}
-int ppoll_files(pollfd* files, nfds_t count, const timespec* span, const sigset_t* mask) {
-    return count == 0 ? sleep_unless_null(span) : ::ppoll(files, count, span, mask);
-}
-bool has_files(int count, const fd_set* read, const fd_set* write, const fd_set* other) {
-    return count != 0 && (read != nullptr || write != nullptr || other != nullptr);
-}
-int select_files(int count, fd_set* read, fd_set* write, fd_set* other, timeval* span) {
-    if (has_files(count, read, write, other)) return ::select(count, read, write, other, span);
-    if (span == nullptr) return sleep_unless_null(nullptr);
-    const timeval whole = std::exchange(*span, {});
-    return sleep_for(seconds(whole.tv_sec) + microseconds(whole.tv_usec));
-}
-int pselect_files(int count, fd_set* read, fd_set* write, fd_set* other, const timespec* span,
-                  const sigset_t* mask) {
-    if (has_files(count, read, write, other))
-        return ::pselect(count, read, write, other, span, mask);
-    return sleep_unless_null(span);
-}
 
-// A real wait would stop all servers and their clocks.
-int wait_for_real_events(int epoll, epoll_event* events, int count, int millis) {
-    const int result = ::epoll_wait(epoll, events, count, 0);
-    if (result != 0 || millis == 0) return result;
-    end_as_unknown("a server waits in epoll_wait" + in_function(scheduler()) +
-                   ". That is simulated only if wavetank_threads returns WT_OWN_SOCKETS_AND_FILES "
-                   "(docs/threads.md)");
+void add_cancellation(CallTable& table) {
+    table.insert({
+        {"pthread_cancel", address_of(cancel_thread)},
+        {"pthread_testcancel", address_of(end_if_cancelled)},
+        {"pthread_setcancelstate", address_of(set_cancel_state)},
+        {"pthread_setcanceltype", address_of(set_cancel_type)},
+        {"__pthread_register_cancel",
+         address_of(+[](void* place) { scheduler().self().cleanups.push_back(place); })},
+        {"__pthread_unregister_cancel",
+         address_of(+[] { scheduler().self().cleanups.pop_back(); })},
+        {"__pthread_unwind_next", address_of(unwind_thread)},
+    });
 }
 
 void add_c11_threads(CallTable& table) {
@@ -275,6 +294,11 @@ int with_errno(int error) {
     if (error == 0) return 0;
     errno = error;
     return -1;
+}
+
+void end_if_cancelled() {
+    // NOLINTNEXTLINE(performance-no-int-to-ptr): the C library defines it so.
+    if (scheduler().self().must_cancel()) exit_thread(PTHREAD_CANCELED);
 }
 
 void destroy_locals() {
@@ -321,23 +345,17 @@ void add_thread_calls(CallTable& table) {
         {"sleep", address_of(+[](unsigned whole) { return sleep_for(seconds(whole)); })},
         {"sched_yield", address_of(yield_thread)},
         {"pthread_yield", address_of(yield_thread)},
-        {"poll", address_of(poll_files)},
-        {"ppoll", address_of(ppoll_files)},
-        {"select", address_of(select_files)},
-        {"pselect", address_of(pselect_files)},
-        {"epoll_wait", address_of(wait_for_real_events)},
-        {"epoll_pwait", address_of(wait_for_real_events)},
-        {"pause", address_of(+[] { return sleep_unless_null(nullptr); })},
+        {"pause", address_of(+[] { sleep_until(Instant::never()); })},
+        {"pthread_kill", address_of(signal_thread)},
+        {"pthread_sigqueue", address_of(signal_thread)},
+        {"pthread_getcpuclockid",
+         address_of(+[](pthread_t, clockid_t* it) { return *it = CLOCK_THREAD_CPUTIME_ID, 0; })},
     });
     add_c11_threads(table);
-    for (const char* name :
-         {"pthread_setschedparam", "pthread_setschedprio", "pthread_setaffinity_np",
-          "sched_setaffinity", "__pthread_register_cancel", "__pthread_unregister_cancel"}) {
+    add_cancellation(table);
+    for (const char* name : {"pthread_setschedparam", "pthread_setschedprio",
+                             "pthread_setaffinity_np", "sched_setaffinity"}) {
         table[name] = address_of(succeed);
-    }
-    for (const char* name :
-         {"pthread_cancel", "pthread_kill", "pthread_sigqueue", "pthread_getcpuclockid"}) {
-        table[name] = address_of(+[] { return ENOSYS; });
     }
 }
 

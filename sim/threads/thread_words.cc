@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <map>
 #include <set>
 
 #include "core/base/demangle.h"
@@ -71,7 +72,8 @@ std::string line_of_calls(ThreadScheduler& threads, int number) {
     return line.empty() ? line : line + "\n";
 }
 
-std::string words_of_wait(ThreadScheduler& threads, const SimThread& thread) {
+std::string words_of_wait(ThreadScheduler& threads, const SimThread& thread,
+                          bool with_locks = true) {
     if (!thread.waits) return &thread == &threads.self() ? "runs" : "is ready to run";
     constexpr const char* kWords[] = {"is held up",
                                       "yields",
@@ -98,9 +100,10 @@ std::string words_of_wait(ThreadScheduler& threads, const SimThread& thread) {
                      : fmt::format("thread {}, which has ended", *wait.owner);
     }
     if (wait.until != Instant::never()) {
-        words += fmt::format(", for another {}", rounded(wait.until - threads.now()));
+        words += fmt::format(", for another {}", rounded(thread.wakes_at - threads.now()));
     }
-    if (thread.locks > 0) words += "; it holds " + counted(thread.locks, "lock", "locks");
+    if (thread.locks > 0 && with_locks)
+        words += "; it holds " + counted(thread.locks, "lock", "locks");
     return words;
 }
 
@@ -154,6 +157,36 @@ std::string list_of_threads(ThreadScheduler& threads, const std::vector<int>& fi
     return list;
 }
 
+std::string list_of_stuck_threads(ThreadScheduler& threads) {
+    std::map<int, std::size_t> awaited;  // how many threads wait for a lock of each one
+    for (const auto& [number, thread] : threads.all()) {
+        const ThreadWait& wait = thread.wait;
+        if (thread.waits && wait.owner != nullptr && wait.kind != ThreadWait::Join)
+            ++awaited[*wait.owner];
+    }
+    std::string list;
+    for (const auto& [number, thread] : threads.all()) {
+        const auto& [earlier, later] = thread.thousands;
+        std::string why;
+        if (thread.ended || !thread.waits) continue;
+        if (awaited.contains(number) && thread.wait.kind >= ThreadWait::Condition) {
+            why = fmt::format("keeps a lock from {}, and {}",
+                              counted(awaited[number], "thread", "threads"),
+                              words_of_wait(threads, thread, /*with_locks=*/false));
+        } else if (number == 1) {
+            why = "has not returned; it " + words_of_wait(threads, thread);
+        } else if (thread.timeouts >= 2000 && threads.now() - earlier < seconds(1)) {
+            why = fmt::format("is in a loop that wakes it every {}",
+                              rounded((later - earlier) / 1000));
+        } else {
+            continue;
+        }
+        const std::string call = innermost_call(threads, number);
+        list += fmt::format("{} {}{}\n", name_of(thread), why, call.empty() ? "" : ", in " + call);
+    }
+    return list;
+}
+
 void print_fatal_error(ThreadScheduler& threads, std::string_view why,
                        const std::vector<int>& first) {
     const std::string text = fmt::format("fatal error: {}\nthe threads of server {}:\n{}", why,
@@ -167,7 +200,7 @@ void end_process(ThreadScheduler& threads, std::string_view why) {
 }
 
 void end_as_unknown(std::string_view why) {
-    std::fputs(fmt::format("wavetank cannot go on: {}\n", why).c_str(), stderr);
+    std::fputs(fmt::format("\nwavetank cannot go on: {}\n", why).c_str(), stderr);
     std::_Exit(EXIT_FAILURE);
 }
 

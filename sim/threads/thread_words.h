@@ -15,6 +15,9 @@ std::string name_of(const SimThread& thread);
 std::string in_function(ThreadScheduler& threads);
 // Two indented lines for each thread, first for those in `first`.
 std::string list_of_threads(ThreadScheduler& threads, const std::vector<int>& first = {});
+// A line for each thread that may keep its server from working: it waits for long with a lock that
+// others need, has not returned from wavetank_create, or wakes up thousands of times a second.
+std::string list_of_stuck_threads(ThreadScheduler& threads);
 
 // Prints the reason and the list, in the form that the runner takes as the headline of a crash.
 void print_fatal_error(ThreadScheduler& threads, std::string_view why,

@@ -2,9 +2,9 @@
 // of the C library have no argument for it, so a global says which one runs.
 #pragma once
 
+#include <csignal>
 #include <ctime>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +16,11 @@
 
 namespace wavetank {
 
+struct ProcessSignals {
+    sighandler_t on_sigpipe = SIG_DFL;
+    uint64_t blocked = 0;  // for each call of the host; bit 0 is signal 1
+};
+
 struct ThreadedProcess {
     ThreadedProcess(const LibraryCopy& copy, const ThreadScheduler::Options& options)
         : heap(options.server, AddressRange::Use::Heap),
@@ -26,17 +31,16 @@ struct ThreadedProcess {
     // How often wavetank_entry is called depends on the oracles. That must not move other objects.
     ServerHeap heap_of_looks;
     ThreadScheduler threads;
-    std::optional<LinuxProcess> own_linux;  // with WT_OWN_SOCKETS_AND_FILES
+    ProcessSignals signals;
     struct Key {
         void (*destructor)(void*) = nullptr;
         bool in_use = false;
     };
     std::vector<Key> keys;          // by pthread_key_t
-    Duration wall_ahead;            // CLOCK_REALTIME minus CLOCK_MONOTONIC
     unsigned short rand48[3] = {};  // the state of drand48 and its relatives
 
-    // The time on the server's clock; never() for null.
-    Instant time_of(clockid_t clock, const timespec* when) const;
+    // Both give never() for null.
+    static ThreadDeadline time_of(clockid_t clock, const timespec* when);
     Instant after(const timespec* span) const;
 
     // Null while no code of a server runs.
@@ -59,6 +63,8 @@ int simulated_futex(const int* word, int operation, int value, const timespec* w
 // gettid(2) and getpid(2). The numbers are higher than any of Linux, so a signal reaches nobody.
 int simulated_thread_id();
 int simulated_process_id();
+// A cancellation point of pthread_cancel(3): ends the present thread if it must.
+void end_if_cancelled();
 // Calls the destructors of the present thread's thread-local variables and keys.
 void destroy_locals();
 

@@ -10,6 +10,7 @@
 #include <csignal>
 
 #include "core/system/wavetank_threads.h"
+#include "sim/loader/adapter_call.h"
 #include "sim/loader/system_call_trap.h"
 #include "sim/threads/thread_words.h"
 
@@ -84,10 +85,7 @@ uintptr_t threaded_replacement(std::string_view name, uintptr_t (*plain)(std::st
 // While this exists, code of the server may run.
 class ThreadedServer::Running {
  public:
-    explicit Running(ThreadedServer* server)
-        : before_(running_), trap_(server->library_.linux_port != nullptr) {
-        set(server);
-    }
+    explicit Running(ThreadedServer* server) : before_(running_), trap_(true) { set(server); }
     ~Running() { set(before_); }
     Running(const Running&) = delete;
     Running& operator=(const Running&) = delete;
@@ -106,18 +104,13 @@ ThreadedServer& ThreadedServer::self() {
     return *running_;
 }
 
-ThreadedServer::ThreadedServer(const Library& library, wt_host* host, Duration wall_ahead,
-                               Tell tell)
+ThreadedServer::ThreadedServer(const Library& library, wt_host* host, Tell tell)
     : library_(library),
       host_(host),
       plain_(*host),
       has_trace_(tell != nullptr),
       process_(library.copy, options_of_threads(std::move(tell))) {
-    process_.wall_ahead = wall_ahead;
-    if (library.linux_port != nullptr) {
-        process_.own_linux.emplace(host->id, *library.linux_port, [host] { wt_stop(host); });
-        library.linux_port->wake = [this](const void* object) { process_.threads.wake(object); };
-    }
+    library.port.wake_threads = [this](const void* object) { process_.threads.wake(object); };
     library_.copy.reset();
     change_host();
     SimThread& thread = process_.threads.spawn([this] { create(); });
@@ -127,6 +120,7 @@ ThreadedServer::ThreadedServer(const Library& library, wt_host* host, Duration w
 }
 
 ThreadedServer::~ThreadedServer() {
+    library_.port.wake_threads = nullptr;
     *host_ = plain_;
 }
 
@@ -140,30 +134,12 @@ ThreadScheduler::Options ThreadedServer::options_of_threads(Tell tell) {
             // Under load, no event may end with all locks free.
             .on_quiet =
                 [this] {
-                    wt_state state{};
-                    if (is_behind_) refresh(&state);
+                    if (is_behind_) refresh();
                 },
             .before_its_end = destroy_locals};
 }
 
-// For a function of the host that may write to the trace, which may be a real file.
-template <auto Function>
-void ThreadedServer::call_without_trap() {
-    host_->*Function = [](wt_host* host, auto... arguments) {
-        const SystemCallTrap trap(false);
-        return (self().plain_.*Function)(host, arguments...);
-    };
-}
-
 void ThreadedServer::change_host() {
-    call_without_trap<&wt_host::load>();
-    call_without_trap<&wt_host::write>();
-    call_without_trap<&wt_host::truncate>();
-    call_without_trap<&wt_host::read>();
-    call_without_trap<&wt_host::rename>();
-    call_without_trap<&wt_host::remove>();
-    call_without_trap<&wt_host::file_size>();
-    call_without_trap<&wt_host::list_files>();
     host_->now = [](wt_host* host) {
         scheduler().switch_point("before it reads the clock");
         return self().plain_.now(host);
@@ -196,7 +172,6 @@ void ThreadedServer::change_host() {
     };
     host_->save = [](wt_host* host) { return self().kept(self().plain_.save(host)); };
     host_->log = [](wt_host* host, const char* line) {
-        const SystemCallTrap trap(false);
         if (!self().has_trace_ || !scheduler().in_thread()) return self().plain_.log(host, line);
         self().plain_.log(host, fmt::format("{}: {}", name_of(scheduler().self()), line).c_str());
     };
@@ -217,7 +192,8 @@ void ThreadedServer::create() {
     library_.copy.construct();
     server_ = library_.create(host_);
     if (server_ == nullptr) end_process(process_.threads, "wavetank_create returned NULL");
-    process_.threads.look([this] { library_.look(server_, &shown_); });
+    shown_.role = WT_NOT_KNOWN_YET;
+    refresh();
     for (Calls& calls : calls_) start_calls(calls);
 }
 
@@ -242,6 +218,7 @@ void ThreadedServer::start_calls(Calls& calls) {
             start_calls(calls);
         });
         thread.call = call.name;
+        thread.blocked_signals = process_.signals.blocked;
         thread.detached = true;
     }
 }
@@ -256,7 +233,6 @@ void ThreadedServer::wake() {
 }
 
 void ThreadedServer::begin_sync(const Syncer& syncer) {
-    const SystemCallTrap trap(false);
     syncs_.emplace(++last_sync_, syncer);
     plain_.sync_later(host_, last_sync_);
 }
@@ -275,26 +251,29 @@ void ThreadedServer::on_synced(uint64_t token, bool failed) {
 
 void ThreadedServer::run() {
     const Running running(this);
-    process_.threads.run(Instant{plain_.now(host_)});
+    const Instant now{plain_.now(host_)};
+    process_.threads.run(now, library_.port.wall_ahead());
     const Instant alarm = std::min(own_alarm_, process_.threads.next_timer());
     if (std::exchange(host_alarm_, alarm) != alarm) plain_.wake_at(host_, alarm.nanos);
 }
 
-// Returns false if `state` may be half changed.
-bool ThreadedServer::refresh(wt_state* state) {
-    const bool passed_no_lock = process_.threads.look([&] { library_.look(server_, state); });
-    is_behind_ = !passed_no_lock || process_.threads.is_changing();
-    if (!is_behind_) shown_ = *state;
-    return !is_behind_;
+// A thread that is held up outside of locks leaves the log whole.
+void ThreadedServer::refresh() {
+    ThreadScheduler& threads = process_.threads;
+    const AdapterCall asked("wavetank_look");
+    wt_state now{};
+    is_locked_ = threads.is_inside_lock() || !threads.look([&] { library_.look(server_, &now); });
+    is_behind_ = is_locked_ || threads.is_changing();
+    if (!is_behind_) shown_ = now;
+    if (is_locked_) return;
+    shown_.first = now.first;
+    shown_.last = now.last;
 }
 
-// The log must be up to date, because the server may have acknowledged its entries.
 void ThreadedServer::look(wt_state* state) {
     const Running running(this);
-    if (refresh(state)) return;
-    const wt_state now = std::exchange(*state, shown_);
-    state->first = now.first;
-    state->last = now.last;
+    refresh();
+    *state = shown_;
 }
 
 void ThreadedServer::look_with(const std::function<void(void*)>& work) {
@@ -305,6 +284,11 @@ void ThreadedServer::look_with(const std::function<void(void*)>& work) {
 std::string ThreadedServer::describe() {
     const Running running(this);
     return list_of_threads(process_.threads);
+}
+
+std::string ThreadedServer::stuck_threads() {
+    const Running running(this);
+    return list_of_stuck_threads(process_.threads);
 }
 
 }  // namespace wavetank

@@ -29,11 +29,11 @@ class ThreadedServer {
         decltype(&wavetank_wake) wake;
         decltype(&wavetank_synced) synced;
         decltype(&wavetank_sync_failed) sync_failed;
-        LinuxPort* linux_port;
+        LinuxPort& port;
     };
     using Tell = decltype(ThreadScheduler::Options::tell);
     // Begins with the constructors and wavetank_create. `host` is changed until this is destroyed.
-    ThreadedServer(const Library& library, wt_host* host, Duration wall_ahead, Tell tell);
+    ThreadedServer(const Library& library, wt_host* host, Tell tell);
     ~ThreadedServer();
     ThreadedServer(const ThreadedServer&) = delete;
     ThreadedServer& operator=(const ThreadedServer&) = delete;
@@ -50,11 +50,15 @@ class ThreadedServer {
     // False until wavetank_create has returned. The next two functions require it.
     bool has_started() const { return server_ != nullptr; }
     bool is_behind() const { return is_behind_; }
-    bool is_busy() const { return is_behind_ || process_.threads.is_busy(); }
-    // While a thread may have half changed the state, only the ends of the log are up to date.
+    bool is_held_up() const { return process_.threads.is_busy(); }
+    bool is_busy() const { return is_behind_ || is_held_up(); }
+    // While a thread may have half changed the state, at most the ends of the log are up to date.
     void look(wt_state* state);
+    // After `look`: the log may be half changed, too, so the adapter must not be asked about it.
+    bool is_locked() const { return is_locked_; }
     void look_with(const std::function<void(void* server)>& work);
     std::string describe();
+    std::string stuck_threads();
 
  private:
     struct Call {
@@ -74,15 +78,13 @@ class ThreadedServer {
     static ThreadedServer& self();
 
     ThreadScheduler::Options options_of_threads(Tell tell);
-    template <auto Function>
-    void call_without_trap();
     void change_host();
     void create();
     void queue(Input kind, Call call);
     void start_calls(Calls& calls);
     void begin_sync(const Syncer& syncer);
     wt_bytes kept(wt_bytes bytes);
-    bool refresh(wt_state* state);
+    void refresh();
 
     static inline ThreadedServer* running_ = nullptr;
 
@@ -99,6 +101,7 @@ class ThreadedServer {
     Instant host_alarm_ = Instant::never();  // as the host knows it
     wt_state shown_{};                       // the last one that was not half changed
     bool is_behind_ = false;                 // shown_ is older than the last look
+    bool is_locked_ = false;
 };
 
 }  // namespace wavetank

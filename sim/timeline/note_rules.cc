@@ -58,7 +58,12 @@ std::string never_waited(const Round& round) {
         return fmt::format("the count was reached before {}; {}", place_in_file(*round.cause),
                            stronger_form(round.question));
     }
-    if (round.covered > Duration()) return "";
+    // Another Raft may make itself the leader while it starts.
+    const Expect& question = round.question;
+    const bool needs_leader =
+        !question.of && question.parts.empty() && question.min > 0 &&
+        (question.metric == Metric::Leader || question.metric == Metric::Leaders);
+    if (round.covered > Duration() || (needs_leader && round.cause == nullptr)) return "";
     return fmt::format("the condition held at once, {} after {}, before any server could act; {}",
                        rounded(round.age),
                        round.cause == nullptr ? "the start" : place_in_file(*round.cause),

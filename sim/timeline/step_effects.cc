@@ -244,6 +244,11 @@ void StepEffects::look_at(Watched& watched) const {
     std::erase_if(watched.probes, [&](const auto& each) {
         const auto& [place, probe] = each;
         if (count(watched.sign, place, world_.counts()) > probe.before) watched.entry->meet();
+        // Its program must notice that the connection is half open.
+        if (watched.sign == Sign::Hindered && place.from < world_.servers() &&
+            world_.node(place.from).has_connection_to(ServerId(place.to + 1))) {
+            watched.entry->meet();
+        }
         if (watched.sign == Sign::Leadership) return !awaits_election();
         return probe.only_during && !ongoing_.is_ongoing(*probe.only_during);
     });

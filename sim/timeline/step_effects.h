@@ -3,6 +3,7 @@
 // kind has a count that grows with its effect. This only reads, so a run is the same without it.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -45,6 +46,12 @@ class StepEffects {
     // To be called before the recovery makes requests of its own. Nothing counts afterwards.
     void stop() { give_up(Sign::None); }
 
+    // When the last fault that a step has given a time ends or has ended; zero if there is none.
+    Instant end_of_timed_faults() const {
+        Instant last;
+        for (const auto& [number, timed] : timed_) last = std::max(last, timed.end);
+        return last;
+    }
     // A step whose fault was ended before the time that it names; null if there is none.
     const Step* cut_short() const { return timed_.empty() ? nullptr : timed_.begin()->second.step; }
 

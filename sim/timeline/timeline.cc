@@ -130,7 +130,7 @@ bool Timeline::due(const Step& step) {
         if (!step.within) progress_ = progress_towards(*step.when);
         checks_.on_waiting(position_);
     }
-    if (condition_is_true(step)) {
+    if (!awaits_voters() && condition_is_true(step)) {
         note_servers(step, *step.when);
         checks_.on_held(position_, CheckForm::When);
         return true;
@@ -156,6 +156,26 @@ bool Timeline::due(const Step& step) {
     return false;
 }
 
+// Some Rafts begin with one voter, which adds the others once they have caught up. A file means the
+// whole cluster, so its first step waits for that, and the clients pause meanwhile.
+bool Timeline::awaits_voters() {
+    constexpr Duration kFormingTime = seconds(10);
+    const Instant end = condition_since_ + std::min(patience_, kFormingTime);
+    const bool awaits = position_ == 0 && parts_.world.now() < end && is_forming();
+    if (std::exchange(awaited_voters_, awaits) != awaits) parts_.clients.run(!awaits);
+    return awaits;
+}
+
+bool Timeline::is_forming() const {
+    const Capabilities& can = parts_.world.node(0).capabilities();
+    if (can.shows_core || !can.simulated || parts_.faults.requests().size() > 0) return false;
+    for (uint32_t i = 0; i < first_voters_; ++i) {
+        const Node& node = parts_.world.node(i);
+        if (node.running() && node.facts().members.voters().size() < first_voters_) return true;
+    }
+    return false;
+}
+
 Timeline::Progress Timeline::progress_towards(const Expect& awaited) const {
     const Clients::Counts& counts = parts_.clients.counts();
     Progress now{.answered = counts.ok, .unanswered = counts.fail + counts.info};
@@ -171,11 +191,15 @@ Timeline::Progress Timeline::progress_towards(const Expect& awaited) const {
     return now;
 }
 
-// For a step without `within`, after each period of Parts::stuck_after. Our own Raft has known
-// timeouts, so it is stuck unless the condition comes nearer. Another one must also leave its
-// clients waiting.
+// For a step without `within`, after each period of Parts::stuck_after. The cluster is stuck only
+// if it has a working majority, and serves nobody. The recovery finds any other kind of standstill.
 Timeline::Wait Timeline::judge_wait(const Expect& awaited) {
     const Progress before = std::exchange(progress_, progress_towards(awaited));
+    if (const Instant end = parts_.effects.end_of_timed_faults();
+        end > parts_.world.now() - parts_.stuck_after) {
+        patience_ = end + parts_.stuck_after - condition_since_;
+        return Wait::GoesOn;
+    }
     const bool is_idle = parts_.clients.quiet() && progress_.unanswered == before.unanswered;
     const bool serves =
         progress_.answered > before.answered || (is_idle && parts_.questions.leader_is_healthy());
@@ -184,8 +208,9 @@ Timeline::Wait Timeline::judge_wait(const Expect& awaited) {
     });
     if (progress_.reached <= before.reached && !(serves && needs_clients) &&
         parts_.slow_until() <= parts_.world.now()) {
-        const bool has_known_timeouts = parts_.world.node(0).capabilities().known_timeouts;
-        return serves && !has_known_timeouts ? Wait::Undecided : Wait::Fails;
+        const bool is_owed =
+            (parts_.questions.majority_healthy() && !is_forming()) || parts_.nemesis->has_value();
+        return serves || !is_owed ? Wait::Undecided : Wait::Fails;
     }
     if (patience_ >= parts_.stuck_after * kPeriodsOfProgressMax) return Wait::Undecided;
     patience_ = patience_ + parts_.stuck_after;
@@ -612,7 +637,9 @@ bool Timeline::fail(const Step& step, const Failure& failure) {
     std::string excuse =
         was_late_ ? "an earlier step was late" : parts_.timing.excuse(failure.excuse);
     if (failure.is_undecided && !parts_.findings.expects(kTimelineRule, message))
-        excuse = "the cluster is not stuck, so give this step a bound with within";
+        excuse = parts_.questions.majority_healthy() && !is_forming()
+                     ? "the cluster is not stuck, so give this step a bound with within"
+                     : "no majority works and is connected, so end a fault before this step";
     if (!excuse.empty() && !failure.is_timeless) {
         parts_.findings.unknown(kTimelineRule, message + "; " + excuse, number_of(step));
         if (!first_failure_) first_failure_ = failure;

@@ -104,6 +104,8 @@ class Timeline {
     enum class Wait : uint8_t { GoesOn, Fails, Undecided };
 
     bool due(const Step& step);
+    bool awaits_voters();
+    bool is_forming() const;
     Progress progress_towards(const Expect& awaited) const;
     Wait judge_wait(const Expect& awaited);
     bool condition_is_true(const Step& step);
@@ -148,6 +150,9 @@ class Timeline {
     bool was_late_ = false;  // a step on real servers, so the later ones are not at their times
     bool has_new_failure_ = false;
     bool is_cut_short_ = false;
+    const std::size_t first_voters_ =
+        parts_.world.committed_configuration().configuration.voters().size();
+    bool awaited_voters_ = false;
     std::size_t position_ = 0;
     std::size_t independent_left_ = 0;
     bool waiting_ = false;

@@ -38,6 +38,13 @@ bool is_store_that_promises_service(World& world) {
     return !can.uses_our_machine && can.replaces_leaders;
 }
 
+// Only reads and puts tell, because a store's usual mix has lost other kinds.
+bool is_mix_written(const WorkloadSetup& setup) {
+    const OperationMix usual;
+    return setup.clients > 0 && setup.commands.empty() &&
+           (setup.mix.get != usual.get || setup.mix.put != usual.put);
+}
+
 Requirements::Entry& entry_of_watches(World& world) {
     return world.requirements().enter({RequirementKind::OfOperation, UINT64_MAX}, "clients", [] {
         return "no watch was told of a change; let clients write, or remove watches";
@@ -402,6 +409,10 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements
         owner_.unread_.erase(call.body);
     } else if (ok && call.kind == Call::Kind::Watch) {
         wait_for_change(call.body, *reply);
+    } else if (ok && !call.read_only() && !owner_.world_.node(0).capabilities().uses_our_machine) {
+        // Nothing but a read shows that a whole store has lost this write.
+        const std::string key = decode_kv_command(call.body).value().key;
+        owner_.unread_.insert(call_of({.function = KvFunction::Get, .key = key}).body);
     }
     return ok;
 }
@@ -472,6 +483,13 @@ Clients::Process* Clients::process_at(uint32_t position) {
 }
 
 void Clients::start() {
+    // A kind that the file names is required, even if no client happens to draw it.
+    const auto& [get, put, append, cas, erase] = setup_.mix;
+    std::size_t kind = static_cast<std::size_t>(KvFunction::Get);
+    for (const uint32_t weight : {get, put, append, cas, erase}) {
+        if (weight > 0 && is_mix_written(setup_)) enter(kind);
+        ++kind;
+    }
     for (const auto& client : clients_) {
         if (client) client->begin();
     }

@@ -5,11 +5,24 @@
 
 namespace wavetank {
 
+// What a library has done in a short run without faults (scenarios/run/library_trial.h).
+struct LibraryHabits {
+    bool shows_term = false;
+    bool shows_indexes = false;  // the last, the committed and the applied one
+    bool syncs_files = false;    // these two: of the simulated Linux
+    bool uses_sockets = false;
+
+    static constexpr bool LibraryHabits::*kFields[] = {
+        &LibraryHabits::shows_term, &LibraryHabits::shows_indexes, &LibraryHabits::syncs_files,
+        &LibraryHabits::uses_sockets};
+};
+
 // What a library exports (core/system/wavetank_system.h).
 struct LibraryExports {
     bool order = false;
     bool entry = false;
     bool operation = false;  // instead of wavetank_request: it is a whole key-value store
+    bool cas = true;         // not WT_NO_CAS
     bool disk_errors = false;
     bool disk_damage = false;
     // It does not exclude these admin requests (wavetank_unsupported_orders).
@@ -18,20 +31,22 @@ struct LibraryExports {
     bool leader_removal = true;
     bool demotion = true;
     bool indexes = true;  // not WT_SHOWS_ONLY_APPLIED
-    bool no_machine_calls = false;
     bool learners = false;
     bool own_clocks = true;  // not WT_SHARES_CLOCK
     bool hold_ups = false;
-    bool own_linux = false;  // WT_OWN_SOCKETS_AND_FILES
+    bool own_linux = false;  // it may make calls on the simulated Linux
     bool crashes = true;     // not WT_SURVIVES_CRASHES
     // Its promises (wavetank_traits).
     bool replaces_leaders = false;
     bool completes_orders = false;
+    LibraryHabits habits = {};
 
     // What both libraries of an upgrade have.
     LibraryExports operator&(const LibraryExports& other) const {
         LibraryExports both;
         for (const auto field : kFields) both.*field = this->*field && other.*field;
+        for (const auto field : LibraryHabits::kFields)
+            both.habits.*field = habits.*field && other.habits.*field;
         return both;
     }
     static constexpr bool LibraryExports::*kFields[] = {&LibraryExports::order,
@@ -43,7 +58,6 @@ struct LibraryExports {
                                                         &LibraryExports::transfers,
                                                         &LibraryExports::leader_removal,
                                                         &LibraryExports::indexes,
-                                                        &LibraryExports::no_machine_calls,
                                                         &LibraryExports::learners,
                                                         &LibraryExports::own_clocks,
                                                         &LibraryExports::hold_ups,
@@ -51,7 +65,8 @@ struct LibraryExports {
                                                         &LibraryExports::completes_orders,
                                                         &LibraryExports::demotion,
                                                         &LibraryExports::own_linux,
-                                                        &LibraryExports::crashes};
+                                                        &LibraryExports::crashes,
+                                                        &LibraryExports::cas};
 };
 
 // All are false until a system says otherwise, so a scenario that needs a new one is refused.
@@ -63,6 +78,7 @@ struct Capabilities {
     bool own_clocks = false;  // each server reads a simulated clock of its own
     bool hold_ups = false;    // it has goroutines that a scenario can hold up
     bool crashes = false;     // a crash erases its memory
+    bool sockets = false;     // its servers talk over simulated TCP
     // Faults of files have an effect (DiskChangeFacts::needs_sqlite).
     bool has_files = false;
     bool disk_errors = false;  // it survives a disk that fails or is full
@@ -78,8 +94,9 @@ struct Capabilities {
     // --- What it shows ---
     // Its core and what it has stored can be read: HostedServer::replica and disk.
     bool shows_core = false;
-    bool shows_state = false;   // role, term and commit index
-    bool shows_leader = false;  // whom a server takes for the leader
+    bool shows_state = false;    // role and term
+    bool shows_indexes = false;  // the last, the committed and the applied one
+    bool shows_leader = false;   // whom a server takes for the leader
     bool shows_log = false;
     bool shows_only_applied = false;  // its commit and last index are copies of the applied one
 
@@ -87,6 +104,7 @@ struct Capabilities {
     // It replicates our state machines. Otherwise it is a whole key-value store with fewer
     // operations.
     bool uses_our_machine = false;
+    bool cas = false;
     bool applications = false;  // other ones than the key-value store, with their watches
     // The replies of an application can be judged without the whole log of a server.
     bool application_snapshots = false;
@@ -130,9 +148,11 @@ constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
             .initial_state = true,
             .shows_core = true,
             .shows_state = true,
+            .shows_indexes = true,
             .shows_leader = true,
             .shows_log = true,
             .uses_our_machine = true,
+            .cas = true,
             .applications = true,
             .application_snapshots = true,
             .local_data = true,
@@ -152,17 +172,21 @@ constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
 }
 
 constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
+    const bool must_show = !has.operation || has.entry;
     return {.simulated = true,
             .own_clocks = has.own_clocks,
             .hold_ups = has.hold_ups,
             .crashes = has.crashes,
+            .sockets = has.habits.uses_sockets,
             .has_files = true,
-            .disk_errors = has.disk_errors,
+            .disk_errors = has.disk_errors || has.habits.syncs_files,
             .disk_damage = has.disk_damage,
-            .shows_state = !has.operation || (has.entry && has.order),
+            .shows_state = must_show || has.habits.shows_term,
+            .shows_indexes = must_show || (has.habits.shows_term && has.habits.shows_indexes),
             .shows_log = has.entry,
             .shows_only_applied = !has.indexes,
             .uses_our_machine = !has.operation,
+            .cas = !has.operation || has.cas,
             .admin_requests = has.order,
             .old_ids = has.old_ids,
             .transfers = has.transfers,
@@ -179,8 +203,10 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
 constexpr Capabilities capabilities_of_real_servers(bool on_this_machine) {
     return {.crashes = true,
             .shows_state = true,
+            .shows_indexes = true,
             .shows_leader = true,
             .uses_our_machine = true,
+            .cas = true,
             .applications = true,
             .local_data = on_this_machine,
             .admin_requests = true,

@@ -43,6 +43,9 @@ struct HoldUps {
 };
 WAVETANK_FIELDS(HoldUps, places, longest, places_max, after_unlocks, after_first_write);
 
+// The usual size of each buffer of a simulated socket.
+inline constexpr uint32_t kSocketBufferBytes = 1 << 20;
+
 // A node's own clock: local = offset + true time * (1 + drift).
 struct ClockQuality {
     Duration offset;

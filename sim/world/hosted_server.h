@@ -77,6 +77,8 @@ class HostedServer {
     virtual bool is_new_leader() const { return false; }
     // Of its state machine and sessions.
     virtual uint64_t machine_digest() const = 0;
+    // Also an idle one.
+    virtual bool has_connection_to(ServerId /*peer*/) const { return false; }
     // True if it has gone on after an error of its disk.
     virtual bool goes_on_after_error() const { return false; }
     // Lines about its deadlock; empty if it knows of none.

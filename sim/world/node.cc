@@ -82,6 +82,7 @@ void Node::crash() {
     stops_after_turn_ = nullptr;
     if (world_.observer() != nullptr) world_.observer()->on_crash(id());
     server_->crash();
+    crash_cause_.reset();
     drive_.on_crash(++incarnation_);  // events from before the crash are ignored
     world_.on_crash(position_);
 }

@@ -42,6 +42,7 @@ class Node {
         Payload snapshot;  // content of its snapshot, if there is one
         MakeServer server = own_server;
         bool witness = false;
+        uint32_t socket_buffer_bytes = kSocketBufferBytes;
     };
     static std::unique_ptr<HostedServer> own_server(World& world, Node& node, const Setup& setup);
 
@@ -91,6 +92,9 @@ class Node {
     // The node crashes at its next event, at a point that is drawn from the seed.
     void mark_for_crash() { marked_for_crash_ = true; }
     bool marked_for_crash() const { return marked_for_crash_; }
+    // Of its next crash; nothing if the server is to draw it.
+    void set_crash_cause(std::optional<CrashCause> cause) { crash_cause_ = cause; }
+    std::optional<CrashCause> crash_cause() const { return crash_cause_; }
     void pause() { server_->set_paused(paused_ = true); }
     void resume() { server_->set_paused(paused_ = false); }
     // Requires !running() and Capabilities::starts_empty. The node then has an empty disk, and
@@ -113,6 +117,9 @@ class Node {
     // place does not exist (Rot).
     std::optional<Error> change_disk(const DiskChange& change, Node* other);
     bool goes_on_after_error() const { return running_ && server_->goes_on_after_error(); }
+    bool has_connection_to(ServerId peer) const {
+        return running_ && server_->has_connection_to(peer);
+    }
     std::string most_frequent_message() const {
         return running_ ? server_->most_frequent_message() : "";
     }
@@ -187,6 +194,7 @@ class Node {
     bool running_ = false;
     bool paused_ = false;
     bool marked_for_crash_ = false;
+    std::optional<CrashCause> crash_cause_;
     bool in_turn_ = false;
     const char* stops_after_turn_ = nullptr;  // why
     bool dies_now_ = false;                   // crashes at the end of the present event

@@ -92,7 +92,8 @@ bool OwnServer::start(const Recovered& recovered) {
 
 void OwnServer::crash() {
     replica_.reset();
-    disk_->crash({.ordinal = node_.incarnation(), .sealing = sealing_});
+    disk_->crash(
+        {.ordinal = node_.incarnation(), .sealing = sealing_, .cause = node_.crash_cause()});
     write_failed_ = seal_armed_ = sealing_ = false;
     probes_.on_crash();
     turn_ = {};

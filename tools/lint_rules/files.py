@@ -21,6 +21,7 @@ class Language(enum.Enum):
     RUST = "Rust"
     TYPESCRIPT = "TypeScript"
     JAVASCRIPT = "JavaScript"
+    JAVA = "Java"
     OTHER = "other"  # a program in a language for which we have no linter
 
 
@@ -34,7 +35,8 @@ SUFFIXES = {
     Language.RUST: (".rs",),
     Language.TYPESCRIPT: (".ts", ".tsx", ".mts", ".cts"),
     Language.JAVASCRIPT: (".js", ".jsx", ".mjs", ".cjs"),
-    Language.OTHER: (".java", ".pl", ".rb"),
+    Language.JAVA: (".java",),
+    Language.OTHER: (".pl", ".rb"),
 }
 FIRST_LINES = {
     Language.PYTHON: rb"#!.*\bpython[\d.]*\b",

@@ -15,7 +15,7 @@ NODE_TOOLS = HOME / "tools/lint_rules"
 GO_PATH = "{root}/scenarios/systems/go:/usr/share/gocode"
 GO_TAGS = "-tags=bolt,entry,order,wavetank"
 # Files that are built only with the tag `operation`, which replaces a part of the kit.
-GO_STORE = re.compile(r"/etcd_server/|/export_operation\.go$")
+GO_STORE = re.compile(r"/etcd_server/|/go/store_test/|/export_operation\.go$")
 DEBIAN_CRATES = ("--offline", '--config=source.crates-io.replace-with="debian"',
                  '--config=source.debian.directory="/usr/share/cargo/registry"')
 
@@ -187,6 +187,11 @@ def is_syntax_error(finding: Finding) -> bool:
     return re.search(r": error TS1\d{3}:", finding.text) is not None
 
 
+def javac(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
+    return one_by_one(runner, sources, find_tool("javac", package="default-jdk-headless"),
+                      "-Xlint:all", "-Werror", "-d", str(runner.scratch))
+
+
 def no_linter(_: Runner, sources: list[Source]) -> Iterator[Finding]:
     for source in sources:
         yield unchecked(source.path, "tools/lint_rules has no linter for its language")
@@ -210,6 +215,7 @@ LINTERS = [
     Linter("mypy", mypy, (Language.PYTHON,), with_tests=False),
     Linter("gofmt", gofmt, (Language.GO,)),
     Linter("go vet", go_vet, (Language.GO,)),
+    Linter("javac", javac, (Language.JAVA,)),
     Linter("clippy", clippy, (Language.RUST,)),
     Linter("eslint", eslint, (Language.TYPESCRIPT, Language.JAVASCRIPT)),
     Linter("tsc", tsc, (Language.TYPESCRIPT,), with_tests=False),

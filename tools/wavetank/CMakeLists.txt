@@ -15,7 +15,8 @@ add_executable(wavetank_simulator simulator_main.cc)
 target_link_libraries(wavetank_simulator PRIVATE wavetank_tools_wavetank_simulate)
 if(wavetank_IS_TOP_LEVEL)
     # It takes single files of their layer, so that the layers of other commands need not be built.
-    add_executable(wavetank_first first_main.cc simulate/kept_failures.cc simulate/progress_line.cc
+    add_executable(wavetank_first first_main.cc simulate/executable_options.cc simulate/inert_output.cc
+                   simulate/kept_failures.cc simulate/progress_line.cc
                    simulate/report_files.cc simulate/run_command.cc simulate/run_request.cc
                    simulate/run_session.cc simulate/runner_options.cc simulate/selection_options.cc)
     target_link_libraries(wavetank_first PRIVATE wavetank_scenarios_run wavetank_tools_wavetank_base)
@@ -94,7 +95,7 @@ if(wavetank_IS_TOP_LEVEL)
     endforeach()
     add_test(NAME saved_application COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/saved_failures_test.sh application
              $<TARGET_FILE:wavetank> $<TARGET_FILE:student> $<TARGET_FILE:chat>)
-    foreach(part upgrade disks store deadlines)
+    foreach(part upgrade disks store deadlines habits requests options)
         add_test(NAME verdict_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/verdict_test.sh ${part}
                  $<TARGET_FILE:wavetank>)
     endforeach()

@@ -35,6 +35,9 @@ template <>
 inline constexpr EnumName<CrashMoment> kNames<CrashMoment>[] = {{"NOW", CrashMoment::Now},
                                                                 {"AT_EVENT", CrashMoment::AtEvent}};
 template <>
+inline constexpr EnumName<CrashCause> kNames<CrashCause>[] = {{"POWER_CUT", CrashCause::PowerCut},
+                                                              {"KILL", CrashCause::Kill}};
+template <>
 inline constexpr EnumName<PartitionShape> kNames<PartitionShape>[] = {
     {"ISOLATE", PartitionShape::Isolate}, {"SPLIT", PartitionShape::Split},
     {"HALVES", PartitionShape::Halves},   {"MUTE", PartitionShape::Mute},

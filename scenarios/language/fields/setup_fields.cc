@@ -194,7 +194,7 @@ void list_fields(const Fields& f, const WorkloadSetup&) {
 
 template <class Fields>
 void list_fields(const Fields& f, const NemesisSetup&) {
-    WAVETANK_EACH_FIELD(NemesisSetup, interval, duration)
+    WAVETANK_EACH_FIELD(NemesisSetup, interval, duration, wait_for_answer)
     for (const NemesisFault& fault : kNemesisFaults) f(fault.name, fault.weight);
     WAVETANK_EACH_FIELD(NemesisSetup, crash_at_writes, ambush, follow_up, slow, lossy, corrupt,
                         slow_write, voters_min, witnesses_max, clock_step_max, drift_ppm_max,
@@ -222,7 +222,8 @@ void list_cluster(const Fields& f) {
     WAVETANK_EACH_FIELD(Setup, network, client_network)
     f.each("link", &Setup::links, LinkSetup{{}, {}, f.now().network});
     f.each("message_fault", &Setup::message_faults, MessageFault{});
-    WAVETANK_EACH_FIELD(Setup, encoded_links, timers, sizes_divided_by, operator_pause, disk)
+    WAVETANK_EACH_FIELD(Setup, encoded_links, socket_buffer_bytes, timers, sizes_divided_by,
+                        operator_pause, disk)
     f.each("server_disk", &Setup::disks, DiskSetup{{}, f.now().disk});
     f("processor", &Setup::processor);
 }

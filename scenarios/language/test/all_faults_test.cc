@@ -130,9 +130,10 @@ TEST(AllFaults, HaveACase) {
 
 TEST(AllFaults, EachRandomOneActsOrIsNamed) {
     std::set<std::string> kinds = fields_in_schema("Nemesis");
-    for (const char* setting : {"interval", "duration", "follow_up", "slow", "lossy", "corrupt",
-                                "slow_write", "voters_min", "witnesses_max", "clock_step_max",
-                                "drift_ppm_max", "keep_majority_running", "active_max"})
+    for (const char* setting :
+         {"interval", "duration", "follow_up", "slow", "lossy", "corrupt", "slow_write",
+          "voters_min", "witnesses_max", "clock_step_max", "drift_ppm_max", "keep_majority_running",
+          "active_max", "wait_for_answer"})
         EXPECT_EQ(kinds.erase(setting), 1U);
     for (const std::string& kind : kinds) {
         SCOPED_TRACE(kind);
@@ -231,10 +232,9 @@ TEST(StepWarnings, NameStepsThatFailInEveryRun) {
         const auto setup =
             setup_of_text(from_shorthand(std::string("clients { count: 0 } |") + steps));
         EXPECT_EQ(step_warnings(setup).size(), 1U) << steps;
-        // A cluster without clients is idle, not stuck.
-        const bool needs_clients = std::string_view(steps).starts_with("when { operations_ok");
-        EXPECT_EQ(run_simulation(setup, 1).verdict(),
-                  needs_clients ? Verdict::Unknown : Verdict::Fail)
+        // The cluster is idle, not stuck.
+        const bool waits = std::string_view(steps).starts_with("when {");
+        EXPECT_EQ(run_simulation(setup, 1).verdict(), waits ? Verdict::Unknown : Verdict::Fail)
             << steps;
     }
 }

@@ -124,6 +124,7 @@ link { quality { latency { lognormal { median: "1ms" p84: "2ms" cap: "1m" } } } 
 message_fault { from: 1 to_client: 2 number: 3 fate: LOST }
 message_fault { from_client: 2 to: 1 number: 4 fate: REORDERED may_be_nobody: true }
 encoded_links: true
+socket_buffer_bytes: 8192
 timers: true
 sizes_divided_by: 4
 operator_pause: "3ms"
@@ -196,7 +197,7 @@ step { expect { server { target { all: true } log: [1, 3] } } }
 step { cut { from { leader: true } to { all: true } both_ways: true } }
 step { restore { from { leader: true } to { all: true } both_ways: true } }
 step { set_quality { from { all: true } to { all: true } quality { loss: "5%" } both_ways: true } }
-step { crash { target { servers: [1, 2] may_be_nobody: true } moment: AT_EVENT } }
+step { crash { target { servers: [1, 2] may_be_nobody: true } moment: AT_EVENT cause: KILL } }
 step { crash { target { leader: true may_be_nobody: true } restart_after: "1s" } }
 step { restart { target { followers: true } } }
 step { restart { target { servers: [2] } sessions {} } }
@@ -306,6 +307,7 @@ needs: OLD_IDS
 nemesis {
     interval { constant: "1s" }
     duration { constant: "2s" }
+    wait_for_answer: "3s"
     crash: 1
     crash_leader: 2
     crash_several: 3
@@ -422,24 +424,29 @@ void collect_all(const Descriptor& type, std::set<std::string>* names) {
     }
 }
 
-// This block is not part of a `Setup`.
+// These blocks are not part of a `Setup`.
 constexpr const char* kOrigin = R"(origin { system: "a.so" upgrade: "b.so" directory: "/c"
-    application: "d" real: true check_determinism: true swarm: true })";
+    application: "d" real: true check_determinism: true swarm: true files_digest: "1" processor_digest: "2" })";
+constexpr const char* kExecutable =
+    R"( executable { command: "./e" client: "http:80" client_command: "./f"
+    http: "ok=200" status: "{term}" read: "/g" })";
 
 TEST(Print, AnOriginIsWrittenAsItWasRead) {
-    scenario::Scenario read;
-    scenario::Scenario written;
-    ASSERT_TRUE(google::protobuf::TextFormat::ParseFromString(kOrigin, &read));
-    ASSERT_TRUE(google::protobuf::TextFormat::ParseFromString(with_origin("", origin_of(kOrigin)),
-                                                              &written));
-    EXPECT_EQ(written.DebugString(), read.DebugString());
+    for (const char* block : {kOrigin, kExecutable}) {
+        scenario::Scenario read;
+        scenario::Scenario written;
+        ASSERT_TRUE(google::protobuf::TextFormat::ParseFromString(block, &read));
+        ASSERT_TRUE(google::protobuf::TextFormat::ParseFromString(with_origin("", origin_of(block)),
+                                                                  &written));
+        EXPECT_EQ(written.DebugString(), read.DebugString());
+    }
 }
 
 // Finds fields that were added to the schema, but not to parsing or printing.
 TEST(Print, EverythingIsEveryFieldOfTheSchema) {
     scenario::Scenario message;
-    ASSERT_TRUE(google::protobuf::TextFormat::ParseFromString(std::string(kEverything) + kOrigin,
-                                                              &message));
+    ASSERT_TRUE(google::protobuf::TextFormat::ParseFromString(
+        std::string(kEverything) + kOrigin + kExecutable, &message));
     std::set<std::string> given = {
         // `repeat` is expanded, so it is never printed.
         "wavetank.scenario.Step.repeat",
@@ -447,6 +454,8 @@ TEST(Print, EverythingIsEveryFieldOfTheSchema) {
         "wavetank.scenario.Repeat.step",
         // It does not go with leases. AllConditions prints and reads it.
         "wavetank.scenario.Step.campaign",
+        // It is computed from the rest.
+        "wavetank.scenario.Origin.checksum",
         // It has no effect.
         "wavetank.config.Options.interim_leader",
     };

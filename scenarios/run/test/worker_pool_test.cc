@@ -209,7 +209,7 @@ TEST(WorkerPool, APanicIsFoundBetweenALongLogAndManyStacks) {
         for (int i = 0; i < 9000; ++i) std::fputs("a line of a stack\n", stderr);
         std::abort();
     });
-    EXPECT_THAT(finding.message, testing::StartsWith("panic: the real reason (earlier: ERROR: a"));
+    EXPECT_THAT(finding.message, testing::StartsWith("panic: the real reason\n"));
 }
 
 TEST(WorkerPool, ThePlaceOfACrashIsDemangled) {

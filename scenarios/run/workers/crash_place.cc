@@ -12,6 +12,7 @@
 #include <cstdio>
 #include <string>
 
+#include "sim/loader/adapter_call.h"
 #include "sim/loader/elf_file.h"
 #include "sim/loader/kept_copies.h"
 #include "sim/loader/system_call_trap.h"
@@ -54,6 +55,7 @@ bool write_place(void* address, bool is_return) {
 
 void on_fatal_signal(int signal) {
     SystemCallTrap::end();
+    AdapterCall::on_crash();
     std::array<void*, 32> stack{};
     void** const end = stack.data() + ::backtrace(stack.data(), stack.size());
     // The interrupted code follows the return from this handler. A sanitizer adds frames before.

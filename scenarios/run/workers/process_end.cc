@@ -38,8 +38,8 @@ std::string_view marked_line(std::string_view output, std::initializer_list<cons
 // The line of a CHECK, a sanitizer, an exception, assert(), or a panic of Go or Rust.
 std::string_view line_of_assertion(std::string_view output) {
     const std::string_view line = marked_line(
-        output, {"CHECK failed", "ERROR: ", "runtime error: ", "what(): ", "Assertion `",
-                 "panic: ", "fatal error: ", "panicked at "});
+        output, {"CHECK failed", "==ERROR: ", "runtime error: ", "what(): ", "Assertion `",
+                 "panic: ", "fatal error: ", "panicked at ", "Exception in thread "});
     // Since version 1.73, Rust prints the message of a panic below its place.
     if (line.find("panicked at ") == line.npos || !line.ends_with(':')) return line;
     const std::vector<std::string_view> rest =
@@ -80,8 +80,16 @@ std::string first_own_frame(std::string_view output) {
     const std::size_t begin = output.find("\ngoroutine ");
     if (begin == std::string_view::npos) return "";
     const std::vector<std::string_view> lines = lines_of(output.substr(begin + 1));
+    const auto is_frame = [&](std::size_t i) {
+        return i + 1 < lines.size() && lines[i + 1].starts_with('\t');
+    };
+    // A deferred function that panics again stands above the place of the first panic.
+    std::size_t from = 1;
+    for (std::size_t i = 1; is_frame(i); i += 2) {
+        if (lines[i].starts_with("panic(")) from = i;
+    }
     std::string first;
-    for (std::size_t i = 1; i + 1 < lines.size() && lines[i + 1].starts_with('\t'); i += 2) {
+    for (std::size_t i = from; is_frame(i); i += 2) {
         std::string_view function = lines[i].substr(0, lines[i].rfind('('));
         const std::string_view package = function.substr(0, function.find_first_of("./"));
         if (function.starts_with("created by ")) break;
@@ -157,6 +165,34 @@ std::optional<Finding> finding_of_adapter(const ProcessEnd& end) {
     return std::nullopt;
 }
 
+// Such as "TypeError: x is null". Node.js prints its stack below that line, and Python prints it
+// last. Empty if there is none.
+std::string_view line_of_uncaught_error(std::string_view output) {
+    const std::vector<std::string_view> lines = lines_of(output);
+    for (std::size_t i = lines.size(); i-- > 0;) {
+        const std::string_view name = lines[i].substr(0, lines[i].find_first_of(": "));
+        if (!name.ends_with("Error") && !name.ends_with("Exception")) continue;
+        if (i + 1 == lines.size() || lines[i + 1].starts_with("    at ")) return lines[i];
+    }
+    return {};
+}
+
+// The server of an executable has ended (sim/exec). Its last lines are followed by
+// "broken rule: crash", and by what it has done.
+std::optional<Finding> finding_of_executable(ProcessEnd end) {
+    const std::string head = fmt::format("broken rule: {}\n", kCrashRule);
+    const std::size_t at = end.output.rfind(head);
+    if (at == std::string::npos || !WIFEXITED(end.status)) return std::nullopt;
+    const std::string deed = end.output.substr(at + head.size());
+    end.output.erase(at);
+    const std::string_view assertion = line_of_assertion(end.output);
+    const std::string_view error = assertion.empty() ? line_of_uncaught_error(end.output) : "";
+    const std::string site = without_numbers(fmt::format("{}{}{}", deed, assertion, error));
+    Finding finding = failure_of(end, kCrashRule, site, deed.substr(0, deed.find('\n')));
+    if (!error.empty()) finding.message.replace(0, finding.message.find('\n'), error);
+    return finding;
+}
+
 // For example " after event 5512".
 std::string how_far(const ProcessEnd& end) {
     if (end.stage == RunStage::Checks) {
@@ -173,6 +209,7 @@ Finding plain_finding_of(const ProcessEnd& end) {
     switch (end.kind) {
         case Kind::Crashed:
             if (const std::optional<Finding> told = finding_of_adapter(end)) return *told;
+            if (const std::optional<Finding> told = finding_of_executable(end)) return *told;
             return failure_of(end, kCrashRule, site_of_crash(end),
                               "the worker process ended before its result: " + status +
                                   (is_named_by_place(end) ? " in " + demangled(end.place) : ""));

@@ -45,6 +45,7 @@ func init() {
 	raft.SetLogger(&raft.DefaultLogger{Logger: log.New(ioutil.Discard, "", 0)})
 	globalRand.rand = rand.New(wavetank.Random{})
 	wavetank.Start, wavetank.JudgeDuringSyncs = start, true
+	wavetank.HoldUpPackages = []string{} // the library has no goroutines of its own here
 }
 
 func main() {}

@@ -35,7 +35,7 @@ type settings struct {
 	learnerFirstChance, jointChance, waitChance int
 }
 
-var drawn = settings{keptEntries: 10}
+var drawn = settings{keptEntries: 10} //wavetank:shared
 
 func init() {
 	if variant == "thorough" {

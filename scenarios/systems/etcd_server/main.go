@@ -40,17 +40,17 @@ type server struct {
 }
 
 // What `etcdctl member list` would tell the operator.
-var newestMembers members
+var newestMembers members //wavetank:shared
 
 // The servers that have ever saved a term in this run.
-var hasSaved map[int]bool
+var hasSaved map[int]bool //wavetank:shared
 
 const serversMax = 64
 
 func init() {
 	wavetank.Start = start
 	wavetank.BeginRun = func() { newestMembers, hasSaved, wal.SegmentSizeBytes = members{}, map[int]bool{}, 0 }
-	wavetank.OwnSocketsAndFiles, wavetank.ElectionTimeoutMin = true, electionTimeout
+	wavetank.ElectionTimeoutMin = electionTimeout
 	wavetank.ReplacesUselessLeaders, wavetank.CompletesOrders = true, true
 	wavetank.JudgeDuringSyncs, wavetank.ExactFolderSyncs = true, syncing == ""
 	wavetank.HoldUpPackages = []string{"go.etcd.io/etcd"}

@@ -1,7 +1,7 @@
 # The kit is installed also where Go is missing. Its package finds the header in its own folder.
 if(wavetank_IS_TOP_LEVEL)
     set(installed share/wavetank/systems/go)
-    install(DIRECTORY newer older overlay src DESTINATION ${installed} COMPONENT library)
+    install(DIRECTORY globals newer older overlay src DESTINATION ${installed} COMPONENT library)
     install(FILES prepare.sh DESTINATION ${installed} COMPONENT library)
     install(FILES ${PROJECT_SOURCE_DIR}/core/system/wavetank_system.h DESTINATION ${installed}/src/wavetank
             COMPONENT library)
@@ -57,6 +57,14 @@ go_system(go_syncs ${CMAKE_CURRENT_SOURCE_DIR}/syncs_test)
 add_test(NAME go_judges_whole_states COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/syncs_test/run.sh $<TARGET_FILE:wavetank>
          ${PROJECT_BINARY_DIR}/systems/go_syncs.so)
 
+go_system(go_store ${CMAKE_CURRENT_SOURCE_DIR}/store_test)
+foreach(name gets_only_its_operations gets_all_operations)
+    add_test(NAME go_store_${name} COMMAND wavetank run ${CMAKE_CURRENT_SOURCE_DIR}/store_test/alone.textproto --seed 1
+             --system ${PROJECT_BINARY_DIR}/systems/go_store.so)
+endforeach()
+set_tests_properties(go_store_gets_all_operations PROPERTIES
+    ENVIRONMENT UNDECLARED=yes PASS_REGULAR_EXPRESSION "an unknown operation")
+
 add_test(NAME go_installed_kit_repeats
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/installed_test.sh $<TARGET_FILE:wavetank> ${CMAKE_CURRENT_BINARY_DIR})
 set_tests_properties(go_installed_kit_repeats PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
@@ -76,9 +84,4 @@ if(EXISTS /usr/share/gocode/src/golang.org/x/net/nettest)
     go_system(go_machine ${CMAKE_CURRENT_SOURCE_DIR}/machine_test)
     add_test(NAME go_sockets_and_files COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/machine_test/run.sh $<TARGET_FILE:wavetank>
              ${PROJECT_BINARY_DIR}/systems/go_machine.so)
-    add_test(NAME go_upgrade_needs_one_machine
-             COMMAND wavetank run --swarm --seed 1 --system ${PROJECT_BINARY_DIR}/systems/go_journal.so
-             --upgrade ${PROJECT_BINARY_DIR}/systems/go_machine.so)
-    set_tests_properties(go_upgrade_needs_one_machine PROPERTIES
-        PASS_REGULAR_EXPRESSION "cannot share connections and files")
 endif()

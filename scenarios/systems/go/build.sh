@@ -33,6 +33,8 @@ for option in "$@"; do
     previous=
     case $option in -tags | --tags) previous=-tags= ;; esac
 done
+(cd "$kit" && GO111MODULE=off GOFLAGS=-trimpath=false go build -o "$overlay/globals" ./globals)
+"$overlay/globals" "$overlay" "$kit" "$@" -tags "$tags" 2>"$overlay/errors" || build_failed "$overlay/errors"
 go build -buildmode=c-shared -overlay "$overlay/overlay.json" -ldflags=-w \
     -o "$library" "$@" -tags "$tags" . 2>"$overlay/errors" || build_failed "$overlay/errors"
 cat "$overlay/errors" >&2

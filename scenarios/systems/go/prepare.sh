@@ -49,7 +49,7 @@ choose_go() {
     [ -x "$(command -v "${compiler%% *}")" ] || export CC=cc
 }
 
-# prepare_build OVERLAY FOLDER [program]: writes OVERLAY/overlay.json, enters FOLDER, and sets Go's variables.
+# prepare_build OVERLAY FOLDER: writes OVERLAY/overlay.json, enters FOLDER, and sets Go's variables.
 prepare_build() {
     adapt=newer
     [ "$go_minor" -ne 19 ] || adapt=older
@@ -57,7 +57,7 @@ prepare_build() {
         cd "${kit:?}" || exit
         # The user's options are for the library. -trimpath would hide from `overlay` where Go is.
         export GO111MODULE=off GOFLAGS=-trimpath=false
-        go run ./overlay "$1" ${3:+"$3"} && go build -o "$1/adapt" "./$adapt"
+        go run ./overlay "$1" && go build -o "$1/adapt" "./$adapt"
     ) || exit
     cd "$2" || exit
     if [ "$(go env GOMOD)" = /dev/null ] || [ -z "$(go env GOMOD)" ]; then

@@ -32,9 +32,13 @@ var openDisk = func(host *wavetank.Host) (*store, disk) {
 }
 
 func init() {
-	wavetank.Start, wavetank.OwnSocketsAndFiles = start, variant == "tcp" || variant == "bolt"
-	wavetank.JudgeDuringSyncs = true
+	wavetank.Start, wavetank.JudgeDuringSyncs = start, true
+	if variant != "bolt" {
+		wavetank.HoldUpPackages = []string{}
+	}
 }
+
+func usesTCP() bool { return variant == "tcp" || variant == "bolt" }
 
 func main() {}
 
@@ -50,7 +54,7 @@ func idOf(address raft.ServerAddress) int {
 	return id
 }
 func addressOf(id int) raft.ServerAddress {
-	if wavetank.OwnSocketsAndFiles {
+	if usesTCP() {
 		return raft.ServerAddress("10.0.0." + strconv.Itoa(id) + ":7000")
 	}
 	return raft.ServerAddress(strconv.Itoa(id))
@@ -191,7 +195,7 @@ func (s *server) Look() wavetank.State {
 func (s *server) Entry(index uint64) (uint64, []byte) {
 	var entry raft.Log
 	if s.store.GetLog(index, &entry) != nil {
-		panic("the library has left a gap in its log at index " + strconv.FormatUint(index, 10))
+		s.host.Fail("has left a gap in its log at index " + strconv.FormatUint(index, 10))
 	}
 	return entry.Term, append([]byte{byte(entry.Type)}, entry.Data...)
 }

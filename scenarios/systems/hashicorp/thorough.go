@@ -76,7 +76,7 @@ func startThorough(s *server, config *raft.Config) wavetank.Server {
 	s.transport.timeout = oneOf(timeout, 2*timeout)
 	pipeline := pipelined{s.transport, oneOf(0, 0, 1, 2, 8, pipelineMax), oneOf(false, true)}
 	var transport raft.Transport = pipeline
-	if wavetank.OwnSocketsAndFiles { // its pipeline cannot be set
+	if usesTCP() { // its pipeline cannot be set
 		transport, pipeline.window = newTCP(s.host), pipelineMax
 	}
 	machine := oneOf[raft.FSM](t, batching{t}, storesMembers{t})

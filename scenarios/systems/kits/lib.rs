@@ -18,10 +18,12 @@ pub use wavetank_system::{NO_DEMOTION, NO_LEADER_REMOVAL, NO_OLD_IDS, NO_TRANSFE
 pub const NO_SWITCHES: i32 = 1;
 /// For [`ThreadedServer::threads`]: no thread is delayed while it could run.
 pub const NO_HOLD_UPS: i32 = 2;
-/// For [`ThreadedServer::threads`]: the Raft's sockets and files are simulated.
+/// For [`ThreadedServer::threads`]. It has no effect: the Raft's sockets and files are always simulated.
 pub const OWN_SOCKETS_AND_FILES: i32 = 4;
 /// For [`ThreadedServer::threads`]: a new name is durable after any sync, not only after that of its folder.
 pub const SYNCS_COVER_ALL_NAMES: i32 = 8;
+/// For [`Server::traits`]: a store has only reads and writes, so it gets no [`Operation::CompareAndSet`].
+pub const NO_CAS: i32 = 2048;
 
 #[repr(u32)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -101,7 +103,8 @@ macro_rules! functions {
     ($($mutable:tt)?) => {
         /// Starts a server with what is on its disk, also after a crash.
         fn start(host: Host) -> Self;
-        /// Reports the server's state after each event. It must not wait.
+        /// Reports the server's state after each event. It must not wait. If it shows a copy, update that
+        /// before a message with the change is sent. A panic here, or in `entry`, makes the run UNKNOWN.
         fn state(&self) -> State;
         /// A client's command for the log. A read changes nothing, so it need not go into the log.
         fn request(&$($mutable)? self, _request: u64, _command: &[u8], _is_read: bool) {}
@@ -151,7 +154,7 @@ pub trait Server: Sized {
 /// lock a mutex only if no thread holds it while it waits, wakes another thread, sends or reads the clock.
 pub trait ThreadedServer: Sized + Send + Sync {
     functions!();
-    /// A sum of [`OWN_SOCKETS_AND_FILES`], [`SYNCS_COVER_ALL_NAMES`], [`NO_SWITCHES`] and [`NO_HOLD_UPS`].
+    /// A sum of [`SYNCS_COVER_ALL_NAMES`], [`NO_SWITCHES`] and [`NO_HOLD_UPS`].
     fn threads() -> i32 {
         0
     }

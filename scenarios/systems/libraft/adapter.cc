@@ -313,11 +313,6 @@ void wavetank_describe(void*, wt_bytes message, char* text, size_t size) {
 }
 
 #ifndef LIBRAFT_THOROUGH  // thorough.cc has its own exports
-// libraft's own raft_io, which has the calls of libuv, is not used.
-int wavetank_traits() {
-    return WT_NO_MACHINE_CALLS;
-}
-
 WT_EXPORT_SERVER(Adapter)
 WT_EXPORT_ORDER(Adapter)
 #ifndef LIBRAFT_HIDES_ITS_LOG

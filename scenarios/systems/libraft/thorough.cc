@@ -214,7 +214,7 @@ uint64_t wavetank_learners(void* server) {
     return wt::Events::as<Thorough>(server).members(RAFT_STANDBY);
 }
 int wavetank_traits() {
-    return WT_NO_MACHINE_CALLS | WT_REPLACES_USELESS_LEADERS | WT_COMPLETES_ORDERS;
+    return WT_REPLACES_USELESS_LEADERS | WT_COMPLETES_ORDERS;
 }
 
 WT_EXPORT_SERVER(Thorough)

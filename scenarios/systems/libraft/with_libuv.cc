@@ -1,6 +1,7 @@
 // libraft with its own backend, raft_uv: TCP through libuv, and segment files through kernel AIO.
 #include <wavetank/threads.h>
 
+#include <csignal>
 #include <deque>
 #include <functional>
 #include <mutex>
@@ -102,11 +103,12 @@ void start() {
 }  // namespace
 
 int wavetank_threads() {
-    return WT_OWN_SOCKETS_AND_FILES;
+    return 0;
 }
 
 void* wavetank_create(wt_host* its_host) {
     host = its_host;
+    std::signal(SIGPIPE, SIG_IGN);  // as each program with libuv must
     raft_heap_set(&zeroed_heap);
     uv_loop_init(&loop);
     uv_async_init(&loop, &has_jobs, run_jobs);

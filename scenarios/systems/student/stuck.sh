@@ -31,6 +31,7 @@ retry_loop() {
     ends 1 run --swarm --seeds 1..30 --jobs 1 --details --system "$systems/libstudent_that_keeps_leading.so"
     is_silent_on 'without progress'
 
+    RETRIES='echo' ends 2 "${run[@]}" && unwrap && says 'a retry loop has ended the run early'
     RETRIES=timer ends 0 "${run[@]}"
     RETRIES=pieces ends 0 "${run[@]}"
     RETRIES=data ends 0 "${run[@]}"

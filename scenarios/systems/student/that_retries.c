@@ -1,6 +1,7 @@
 /* The same Raft, but server 3 takes no part until server 1 has served it for a while. It asks again
  * at once after each answer. The variable RETRIES says what it waits for:
  *   nothing   it asks for ever
+ *   echo      it asks for ever, and each answer makes it ask twice until many are under way
  *   timer     correct: the twelfth second
  *   pieces    correct: 60,000 pieces, whose descriptions have their numbers
  *   data      correct: 20,000 pieces that all have the same description */
@@ -57,7 +58,7 @@ void wavetank_receive(void* me, uint32_t from, wt_bytes bytes) {
         wt_send(host, from, bytes.data, bytes.size);
         return;
     }
-    ++s->pieces;
+    if (++s->pieces < 64 && waits_for("echo")) wt_send(host, from, &s->pieces, sizeof s->pieces);
     s->is_served = (waits_for("timer") && wt_now(host) - s->began > 12000000000) ||
                    (waits_for("pieces") && s->pieces == 60000) ||
                    (waits_for("data") && s->pieces == 20000);

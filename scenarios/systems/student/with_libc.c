@@ -15,7 +15,8 @@ static int64_t time_of_libc(void) {
 static uint64_t random_of_libc(void) {
     uint64_t word = 0;
 #if defined(STUDENT_READS_COUNTER) && defined(__x86_64__)
-    return __builtin_ia32_rdtsc();
+    __asm__ volatile("rdrand %0" : "=r"(word) : : "cc"); /* which cannot be trapped */
+    return word;
 #elif defined(STUDENT_READS_COUNTER)
     static uint64_t counter; /* on other processors it outlives a run */
     return counter += UINT64_C(0x9e3779b97f4a7c15);

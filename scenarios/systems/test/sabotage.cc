@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "scenarios/run/load_system.h"
+#include "scenarios/run/executable/system_file.h"
 #include "scenarios/run/simulation_engine.h"
 #include "sim/workload/generator.h"
 #include "sim/world/world.h"
@@ -106,7 +106,7 @@ SimulationEngine engine_for(const std::string& system) {
     if (system == "application") return SimulationEngine(make_machine<Board>);
     const bool is_library = system.find('/') != std::string::npos;
     return SimulationEngine(make_machine<KvMachine>,
-                            is_library ? load_system({system}).value() : SystemSetup(),
+                            is_library ? load_system_file({system}).value() : SystemSetup(),
                             system != "no_conformance");
 }
 

@@ -23,10 +23,12 @@ function(threaded_raft name)
     target_compile_definitions(${name} PRIVATE ${ARGN})
 endfunction()
 threaded_raft(threaded_raft)
-foreach(race DoubleVote DeposedLeader LockOrder LostWakeUp)
+foreach(race DoubleVote DeposedLeader LockOrder LostWakeUp StampsAndMeasures)
     threaded_raft(threaded_raft_${race} RACE=${race})
 endforeach()
 threaded_raft(threaded_raft_calm RACE=DoubleVote SCHEDULER=WT_NO_SWITCHES+WT_NO_HOLD_UPS)
+add_library(threaded_raft_WallClockTimers MODULE raft.cc race.cc)
+target_compile_definitions(threaded_raft_WallClockTimers PRIVATE TIMERS_ON_WALL_CLOCK)
 
 add_library(threads_dependency SHARED test/dependency.c)
 target_compile_definitions(threads_dependency PRIVATE _GNU_SOURCE)
@@ -58,10 +60,19 @@ threads_race(DeposedLeader "entries have the same index and term")
 threads_race(LockOrder "deadlock of 2 threads.*.applier. waits for a mutex, held by thread")
 threads_race(LostWakeUp "has applied.*.applier. waits for a condition variable in Server::run_applier")
 
+# Only a step of the wall clock shows timers that use it. Another Raft uses both clocks rightly.
+some_seed_fails(threads_timers_on_the_wall_clock 1..10 "there is no leader" ${here}/wall_clock.textproto
+                --system $<TARGET_FILE:threaded_raft_WallClockTimers>)
+add_test(NAME threads_wall_clock_for_stamps_passes COMMAND wavetank run ${here}/wall_clock.textproto ${here}/healthy.textproto
+         --system $<TARGET_FILE:threaded_raft_StampsAndMeasures> --seeds 1..10 --jobs 1)
+add_test(NAME threads_wall_clock_timers_pass_without_a_step COMMAND wavetank run crashes_in_elections
+         --system $<TARGET_FILE:threaded_raft_WallClockTimers> --seeds 1..3 --jobs 1)
+
 add_test(NAME threads_calls_of_c_and_cpp COMMAND wavetank run ${here}/calls.textproto
          --system $<TARGET_FILE:threads_calls> --seeds 1..20 --jobs 1 --check-determinism)
 add_test(NAME threads_reach_the_simulated_linux COMMAND ${here}/own_linux.sh $<TARGET_FILE:wavetank>
          $<TARGET_FILE:threads_own_linux>)
+add_test(NAME each_library_has_the_machine COMMAND ${here}/machine.sh $<TARGET_FILE:wavetank>)
 add_test(NAME loader_isolates_libraries COMMAND ${here}/loader.sh $<TARGET_FILE:wavetank>)
 add_test(NAME threads_calls_of_rust COMMAND ${here}/rust.sh $<TARGET_FILE:wavetank>)
 set_tests_properties(threads_calls_of_rust PROPERTIES SKIP_RETURN_CODE 77)
@@ -84,8 +95,7 @@ threads_trouble(frees_twice "memory is freed twice.* in make_trouble")
 threads_show(are_named_by_replay "thread . .elections.: term 1.*thread . .flusher. continues"
              replay ${here}/healthy.textproto --set duration=1s --seed 1 --narrate all
              --system $<TARGET_FILE:threaded_raft>)
-threads_show(are_named_by_stories "came about.*thread [0-9]+ .wavetank_receive"
+threads_show(are_named_by_stories "came about.*thread [0-9]+ .(wavetank_receive|replicator)"
              run --swarm --seeds 1..200 --jobs 1 --system $<TARGET_FILE:threaded_raft_DoubleVote>)
-threads_show(second_library_is_simulated_and_named
-             "libthreads_second.so uses usleep.*uses listen: sockets.*uses fsync: files.*PASS"
+threads_show(second_library_is_simulated "PASS"
              run --swarm --system $<TARGET_FILE:threads_without> --seeds 1..5 --check-determinism --quiet)

@@ -10,6 +10,7 @@
 #include <condition_variable>
 #include <cstdio>
 #include <cstring>
+#include <ctime>
 #include <mutex>
 #include <random>
 #include <string>
@@ -21,7 +22,11 @@
 
 namespace {
 
+#ifdef TIMERS_ON_WALL_CLOCK  // a bug
+using Clock = std::chrono::system_clock;
+#else
 using Clock = std::chrono::steady_clock;
+#endif
 using Nanos = std::chrono::nanoseconds;
 using Lock = std::unique_lock<std::mutex>;
 
@@ -195,6 +200,14 @@ void Server::start(wt_host* host) {
 
 // --- The server's own threads ---
 
+void log_time_of_day(wt_host* host) {
+    const Clock::time_point before = Clock::now();
+    const std::string line = "campaigns at " + std::to_string(std::time(nullptr));
+    const auto bytes_per_second =
+        std::ssize(line) * std::nano::den / (Clock::now() - before).count();
+    wt_log(host, (line + "; formats " + std::to_string(bytes_per_second) + " bytes/s").c_str());
+}
+
 void Server::run_elections() {
     for (Lock lock(mutex_);; lock.lock()) {
         if (role_ == WT_LEADER) postpone_election();
@@ -203,6 +216,7 @@ void Server::run_elections() {
             std::this_thread::sleep_until(due);
             continue;
         }
+        if (kRace == Race::StampsAndMeasures) log_time_of_day(host_);
         enter_term(ballot_.term + 1, host_->id, WT_CANDIDATE);
         postpone_election();
         const Head asks{RequestVote, ballot_.term, last(), log_.back().term};

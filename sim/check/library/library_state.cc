@@ -1,6 +1,8 @@
 // Keeps a copy of each server's log, and compares it after each step.
 #include "sim/check/library/library_state.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <string>
@@ -9,6 +11,29 @@
 #include "sim/record/oracles.h"
 
 namespace wavetank {
+namespace {
+
+constexpr std::size_t kEntryBytesKept = 1024;
+
+// For example ", with '...term=7\x00' from byte 12". It shows where `bytes` differ from `other`.
+std::string words_of_difference(std::string_view bytes, std::string_view other) {
+    constexpr std::size_t kBytesBefore = 10;
+    constexpr std::size_t kBytesShown = 24;
+    if (bytes == other)
+        return bytes.empty() ? "" : fmt::format(", with the same first {} bytes", bytes.size());
+    const auto same =
+        static_cast<std::size_t>(std::ranges::mismatch(bytes, other).in1 - bytes.begin());
+    const std::size_t from = same - std::min(same, kBytesBefore);
+    std::string shown;
+    for (const char byte : bytes.substr(from, kBytesShown)) {
+        const bool is_plain = byte >= ' ' && byte <= '~' && byte != '\\';
+        shown +=
+            is_plain ? std::string(1, byte) : fmt::format("\\x{:02x}", static_cast<uint8_t>(byte));
+    }
+    return fmt::format(", with '{}' from byte {}", shown, from);
+}
+
+}  // namespace
 
 void LibraryState::on_start(ServerId server) {
     const auto found = servers_.find(server);
@@ -35,14 +60,16 @@ void LibraryState::on_step(const LibraryStep& now) {
     if (now.speaks_when_settled()) judge_removal(now, server);
     // A server may show only the entries that it has stored, and have more in its memory.
     if (now.role == Role::Leader && !(now.syncs && server.syncs)) judge_completeness(now, server);
-    if (now.commit_index > server.commit) {
+    // A follower may raise its commit index first, and then replace and sync the entries.
+    const bool shows_commit = now.role == Role::Leader || !now.syncs;
+    if (shows_commit && now.commit_index > server.commit) {
         judge_leader(now, server);
         judge_commits(now, server);
     }
     server.term = now.current_term;
     if (now.speaks_when_settled()) server.spoken_term = now.current_term;
     server.role = now.role;
-    server.commit = now.commit_index;
+    if (shows_commit) server.commit = now.commit_index;
     server.syncs = now.syncs;
     if (server.voters == now.voters) return;
     server.former_voters = std::exchange(server.voters, now.voters);
@@ -111,13 +138,18 @@ void LibraryState::follow_log(const LibraryStep& now, Server& server, LogIndex f
         const bool follows = index > now.first_index && index.previous() > now.loaded;
         const Term before = follows ? server.log[index.value() - 1].term : Term();
         const Known own{now.server, findings_.event(), entry, before};
-        const Known& other = entries_.try_emplace({index, entry.term}, own).first->second;
+        const std::string_view bytes =
+            now.entry_bytes == nullptr ? "" : now.entry_bytes->substr(0, kEntryBytesKept);
+        const auto [found, is_first] = entries_.try_emplace({index, entry.term}, own);
+        if (is_first) found->second.bytes = bytes;
+        const Known& other = found->second;
         if (other.entry != entry) {
             findings_.report(
                 kLogMatching,
-                {since(other.event,
-                       fact(other.server, "has entry {} of term {}", index, entry.term)),
-                 fact(now.server, "has another entry {} of term {}", index, entry.term)},
+                {since(other.event, fact(other.server, "has entry {} of term {}{}", index,
+                                         entry.term, words_of_difference(other.bytes, bytes))),
+                 fact(now.server, "has another entry {} of term {}{}", index, entry.term,
+                      words_of_difference(bytes, other.bytes))},
                 "two different entries have the same index and term");
         } else if (before && other.term && before != other.term) {
             const auto has_it = [&](ServerId who, Term term) {
@@ -219,7 +251,9 @@ void LibraryState::judge_leader(const LibraryStep& now, const Server& before) {
         kDurableQuorum,
         {fact(now.server, "leads term {} and commits up to entry {}", now.current_term, commit),
          cluster_fact("has that entry only on {} of {} servers: {}", copies.size(),
-                      now.voters.size(), names)},
+                      now.voters.size(), names),
+         cluster_fact("is judged by the logs that the adapter shows; a copy that is updated only "
+                      "after the reply is sent can cause this, too")},
         "server {} commits an entry that no majority has", now.server);
 }
 

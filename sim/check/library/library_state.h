@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -40,6 +41,7 @@ class LibraryState {
         // In entries_, the term of the entry before it; zero: not known. In committed_, the term in
         // which it was committed, or a later one.
         Term term;
+        std::string bytes = {};  // in entries_, the first ones of its data
     };
     struct Removal {
         LogIndex index;

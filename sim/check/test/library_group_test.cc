@@ -30,6 +30,7 @@ struct Shown {
     bool disk_has_failed = false;
     bool has_received = false;
     bool is_behind = false;
+    std::string_view data = {};  // of each entry
 };
 
 class LibraryGroupTest : public testing::Test {
@@ -52,13 +53,16 @@ class LibraryGroupTest : public testing::Test {
              .voters = voters_,
              .voters_index = voters_index_,
              .entry =
-                 [&](LogIndex index) { return LibraryEntry{Term(now.log.at(index.value() - 1))}; },
+                 [&](LogIndex index) {
+                     return LibraryEntry{Term(now.log.at(index.value() - 1)), now.data.size()};
+                 },
              .loaded = LogIndex(now.snapshot),
              .has_written = true,
              .disk_has_failed = now.disk_has_failed,
              .has_received = now.has_received,
              .is_behind = now.is_behind,
-             .halves = halves_});
+             .halves = halves_,
+             .entry_bytes = &now.data});
     }
     void restart(uint32_t server) {
         Options options;
@@ -243,6 +247,24 @@ TEST_F(LibraryGroupTest, ARoleThatIsOlderThanTheLogIsNotJudged) {
     show(1, {.term = 1, .role = Role::Leader, .log = {1, 2}, .is_behind = true});
     show(1, {.term = 2, .log = {1, 2}});
     EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(LibraryGroupTest, TheCommitOfAFollowerIsJudgedAfterItsSync) {
+    show(3, {.term = 1, .log = {1}});
+    commit(2, {2});
+    show(3, {.term = 2, .log = {1}, .commit = 1, .syncs = true, .is_silent = true});
+    EXPECT_THAT(found(), IsEmpty());
+    show(3, {.term = 2, .log = {1}, .commit = 1});
+    EXPECT_THAT(found(), ElementsAre(testing::StartsWith("state machine safety")));
+}
+
+TEST_F(LibraryGroupTest, BothOfTwoDifferentEntriesAreShown) {
+    show(1, {.term = 1, .log = {1}, .data = "a long beginning, x=1"});
+    show(2, {.term = 1, .log = {1}, .data = "a long beginning, y=\n2"});
+    ASSERT_EQ(findings_.kept().size(), 1U);
+    const std::vector<Fact>& facts = findings_.kept().front().facts;
+    EXPECT_THAT(facts.at(0).what, testing::HasSubstr("ginning, x=1'"));
+    EXPECT_THAT(facts.at(1).what, testing::HasSubstr("y=\\x0a2'"));
 }
 
 TEST_F(LibraryGroupTest, LogsMatchBeforeACommonEntry) {

@@ -37,6 +37,7 @@ void wake_at(wt_host* host, int64_t when) {
 }
 
 void use_script(SystemLibrary& library) {
+    library.disk_faults = []() -> int { return WT_DISK_ERRORS; };
     library.create = [](wt_host* host) -> void* {
         script.start(host);
         return host;
@@ -481,35 +482,82 @@ TEST_F(LibraryServerTest, NamesFailWithTheDisk) {
     EXPECT_EQ(results, (std::vector<int64_t>{0, WT_NO_FILE, WT_FAILED, WT_FAILED}));
 }
 
-// A disk with the durable file "a".
-struct DiskWithAFile : LibraryDisk {
-    explicit DiskWithAFile(uint64_t seed) : LibraryDisk(seed) {
-        write("a", "old");
-        sync();
+// A server with the durable file "a". It acts in a later event, and then crashes.
+struct DiskWithAFile {
+    wt_host* host;
+    void write(const char* file, const char* text, uint64_t at = 0) const {
+        wt_write(host, file, at, text, std::strlen(text));
     }
-    void write(const char* file, const char* text, uint64_t at = 0) {
-        change(Change{file, at, text});
-    }
-    void rename(const char* from, const char* to) { change(Rename{from, to}); }
-    void remove(const char* file) { change(Rename{file, std::nullopt}); }
-    void sync() {
-        begin_sync();
-        end_sync();
-    }
+    void rename(const char* from, const char* to) const { wt_rename(host, from, to); }
+    void remove(const char* file) const { wt_remove(host, file); }
+    void sync() const { wt_sync(host); }
 };
 using Outcomes = std::set<std::string>;
-// All that a crash can leave, without the zeros in files.
-Outcomes after_a_crash(void (*act)(DiskWithAFile&), CrashRule rule = CrashRule::Torn) {
+
+// The names of all files, and their first two and last sectors without the zeros.
+std::string text_of_files(wt_host* host) {
+    wt_bytes names{};
+    wt_list_files(host, &names);
+    std::string text;
+    for (std::size_t at = 0; at < names.size;) {
+        const std::string name = static_cast<const char*>(names.data) + at;
+        at += name.size() + 1;
+        std::string bytes(3 * SimDisk::kSectorBytes, '\0');
+        const std::size_t head =
+            wt_read(host, name.c_str(), 0, bytes.data(), 2 * SimDisk::kSectorBytes);
+        const auto size = static_cast<uint64_t>(wt_file_size(host, name.c_str()));
+        if (size > head)
+            wt_read(host, name.c_str(), size - SimDisk::kSectorBytes, &bytes[head],
+                    SimDisk::kSectorBytes);
+        text.append(name).append("=").append(bytes).append(";");
+    }
+    std::erase(text, '\0');
+    return text;
+}
+
+struct Crash {
+    CrashRule rule = CrashRule::Torn;
+    std::optional<CrashCause> cause = {};
+    bool first_sync_fails = false;
+};
+// All that a crash can leave.
+Outcomes after_a_crash(void (*act)(DiskWithAFile&), const Crash& crash = {}) {
     Outcomes all;
+    SystemLibrary library;
+    use_script(library);
     for (uint64_t seed = 1; seed <= 400; ++seed) {
-        DiskWithAFile disk(seed);
-        act(disk);
-        disk.crash(rule);
-        std::string text;
-        for (const auto& [name, bytes] : disk.durable_files())
-            text += name + "=" + bytes.text() + ";";
-        std::erase(text, '\0');
-        all.insert(text);
+        script = Script();
+        script.start = [](wt_host* host) {
+            DiskWithAFile{host}.write("a", "old");
+            wt_sync(host);
+            wake_at(host, seconds(2).nanos);
+        };
+        script.wake = [act](wt_host* host) {
+            DiskWithAFile disk{host};
+            act(disk);
+        };
+        SmallWorld::Setup small{.servers = 1};
+        small.disk.on_crash = crash.rule;
+        WorldSetup setup = SmallWorld::world_setup(small);
+        setup.nodes[0].server = library_servers({&library, &library});
+        World world(setup, seed, nullptr, nullptr);
+        const auto run_until = [&](int64_t time) {
+            world.push(Instant{} + seconds(time), {EventKind::Control});
+            while (!world.step().control) {
+            }
+        };
+        world.start_all();
+        run_until(1);
+        if (crash.first_sync_fails) {
+            (void)world.change_disk(0, {.kind = DiskChangeKind::Fail, .errors = {.sync = true}});
+            run_until(3);
+            (void)world.change_disk(0, {.kind = DiskChangeKind::Mend});
+        }
+        run_until(10);
+        world.node(0).set_crash_cause(crash.cause);
+        world.crash(0);
+        script.start = [&](wt_host* host) { all.insert(text_of_files(host)); };
+        world.start(0);
     }
     return all;
 }
@@ -521,7 +569,7 @@ TEST(LibraryDiskTest, RenameIsAtomicAndDurableAfterASync) {
         disk.rename("b", "a");
     };
     EXPECT_EQ(after_a_crash(replace), (Outcomes{"a=old;b=new;", "a=new;"}));
-    EXPECT_EQ(after_a_crash(replace, CrashRule::LoseAll), Outcomes{"a=old;b=new;"});
+    EXPECT_EQ(after_a_crash(replace, {.rule = CrashRule::LoseAll}), Outcomes{"a=old;b=new;"});
     const auto with_sync = [](DiskWithAFile& disk) {
         replace(disk);
         disk.sync();
@@ -529,19 +577,18 @@ TEST(LibraryDiskTest, RenameIsAtomicAndDurableAfterASync) {
     EXPECT_EQ(after_a_crash(with_sync), Outcomes{"a=new;"});
 }
 
-TEST(LibraryDiskTest, ACrashNamesWhatItHasLost) {
-    DiskWithAFile disk(1);
-    disk.write("kept", "x");
-    disk.sync();
-    disk.write("a", "new");
-    disk.rename("a", "b");
-    disk.write("empty", "");
-    LibraryDisk::Losses losses;
-    disk.crash(CrashRule::LoseAll, &losses);
-    EXPECT_EQ(losses.written, std::vector<std::string>{"b"});
-    EXPECT_EQ(losses.created, std::vector<std::string>{"empty"});
-    ASSERT_EQ(losses.renames.size(), 1U);
-    EXPECT_EQ(losses.renames[0].from + " " + losses.renames[0].to.value_or(""), "a b");
+TEST(LibraryDiskTest, OnlyAScenarioCanKillAServerAndKeepItsCache) {
+    const auto act = [](DiskWithAFile& disk) { disk.write("a", "new"); };
+    EXPECT_EQ(after_a_crash(act, {.cause = CrashCause::Kill}), Outcomes{"a=new;"});
+    EXPECT_EQ(after_a_crash(act), (Outcomes{"a=old;", "a=new;"}));
+}
+
+TEST(LibraryDiskTest, ANameIsAnyText) {
+    const auto act = [](DiskWithAFile& disk) {
+        for (const char* name : {"", "..", "/x/y"}) disk.write(name, "n");
+        disk.sync();
+    };
+    EXPECT_EQ(after_a_crash(act), Outcomes{"=n;..=n;/x/y=n;a=old;"});
 }
 
 TEST(LibraryDiskTest, RenamedFileWithoutASyncMayBeEmptyOrTorn) {
@@ -579,52 +626,44 @@ TEST(LibraryDiskTest, ChangesOfDifferentNamesHaveNoOrder) {
 
 TEST(LibraryDiskTest, RenameDuringASyncIsNotPartOfIt) {
     const auto act = [](DiskWithAFile& disk) {
-        disk.begin_sync();
+        wt_sync_later(disk.host, 1);
         disk.rename("a", "b");
-        disk.end_sync();
     };
     EXPECT_EQ(after_a_crash(act), (Outcomes{"a=old;", "b=old;"}));
 }
 
 TEST(LibraryDiskTest, FailedSyncLosesDataButNoRename) {
     const auto act = [](DiskWithAFile& disk) {
+        if (wt_file_size(disk.host, "done") != WT_NO_FILE) return disk.sync();
         disk.write("b", "new");
         disk.rename("b", "a");
-        disk.begin_sync();
-        disk.fail_sync(CrashRule::Torn);
-        disk.sync();
+        disk.write("done", "");
+        EXPECT_EQ(wt_sync(disk.host), WT_FAILED);
+        wake_at(disk.host, seconds(4).nanos);
     };
-    EXPECT_EQ(after_a_crash(act), (Outcomes{"a=;", "a=new;"}));
+    EXPECT_EQ(after_a_crash(act, {.first_sync_fails = true}),
+              (Outcomes{"a=;done=;", "a=new;done=;"}));
 }
 
 // No machine has the memory for these zeros.
 TEST(LibraryDiskTest, AHoleNeedsNoMemory) {
-    constexpr uint64_t kFar = uint64_t{1} << 50;
-    for (const CrashRule rule : {CrashRule::Torn, CrashRule::LoseAll}) {
-        DiskWithAFile disk(1);
+    const auto act = [](DiskWithAFile& disk) {
+        constexpr uint64_t kFar = uint64_t{1} << 43;
         disk.write("a", "end", kFar);
         disk.sync();
-        EXPECT_NE(disk.damaged_files(mix(1, 1)), disk.durable_files());
         disk.write("a", "unsynced", kFar / 2);
-        LibraryDisk::Losses losses;
-        disk.crash(rule, &losses);
-        const FileContent file = disk.durable_files().at("a");
-        EXPECT_EQ(file.text(0, 4), std::string("old\0", 4));
-        EXPECT_EQ(file.text(kFar - 1), std::string("\0end", 4));
-        EXPECT_EQ(losses.written.empty(), file.text(kFar / 2, 8) == "unsynced");
-    }
+    };
+    EXPECT_EQ(after_a_crash(act), Outcomes{"a=oldend;"});
 }
 
-TEST(LibraryDiskTest, EndOfARenamedFileIsNotDamaged) {
-    DiskWithAFile disk(1);
-    disk.write("a", "end", 3);
-    disk.rename("a", "b");
-    disk.sync();
-    for (uint64_t i = 0; i < 50; ++i) {
-        const std::string found = disk.damaged_files(mix(i, 1)).at("b").text();
-        EXPECT_NE(found.substr(0, 3), "old");
-        EXPECT_EQ(found.substr(3), "end");
-    }
+TEST_F(LibraryServerTest, AMessageThatLooksLikeTcpArrivesUnchanged) {
+    const std::string bytes = LibraryMessage{true, "\1segments"}.on_network();
+    script.start = [&](wt_host* host) {
+        if (host->id == 1) wt_send(host, 2, bytes.data(), bytes.size());
+    };
+    world_->start_all();
+    run_until(kSync);
+    EXPECT_EQ(script.received, std::vector{"1:" + bytes + "@" + std::to_string(kLatency)});
 }
 
 TEST_F(LibraryServerTest, ObserverSeesWhichMessageArrives) {
@@ -726,7 +765,7 @@ TEST_F(LibraryServerTest, ClockIsPositiveAndNeverGoesBack) {
     world_->crash(0);
     world_->change_clock(0, far, nullptr);
     world_->start(0);
-    const int64_t first = kLibraryClockMin.nanos;
+    const int64_t first = kLibraryClockStart.nanos;
     EXPECT_EQ(times, (std::vector<int64_t>{first, first + kSync, first + kSync}));
 }
 

@@ -5,6 +5,7 @@
 #include <linux/fs.h>
 #include <sys/mman.h>
 
+#include <functional>
 #include <set>
 
 #include "sim/linux/test/test_host.h"
@@ -42,6 +43,21 @@ struct Disk : TestHost {
         return size < 0 ? "no file" : text.substr(0, static_cast<std::size_t>(size));
     }
 };
+
+// All that a crash can leave of the durable file "a", which has the text "old" before the changes.
+std::set<std::string> texts_after_crash(const std::function<void(Disk&)>& changes,
+                                        bool lenient = false) {
+    std::set<std::string> texts;
+    for (uint64_t seed = 1; seed <= 100; ++seed) {
+        Disk disk(seed, lenient);
+        disk.store("a", "old");
+        disk.sync(".");
+        changes(disk);
+        disk.restart(CrashRule::Torn);
+        texts.insert(disk.text_of("a"));
+    }
+    return texts;
+}
 
 TEST(FileSystem, ASyncCoversOneFile) {
     Disk disk;
@@ -132,6 +148,141 @@ TEST(FileSystem, ACrashInOrderKeepsTheFirstChangesOfAllFiles) {
     EXPECT_THAT(kept, ElementsAre("", "1", "21", "213"));
 }
 
+TEST(FileSystem, ASectorKeepsTheFirstOfItsWrites) {
+    const auto changes = [](Disk& disk) {
+        const long file = disk.open("a");
+        disk(SYS_pwrite64, file, "T", 1, 0);
+        disk(SYS_pwrite64, file, "V", 1, 2);
+    };
+    EXPECT_THAT(texts_after_crash(changes), ElementsAre("TlV", "Tld", "old"));
+}
+
+TEST(FileSystem, AFileKeepsItsSizesInOrder) {
+    const auto rewrites = [](Disk& disk) {
+        disk(SYS_write, disk.open("a", O_WRONLY | O_TRUNC), "n", 1);
+    };
+    EXPECT_THAT(texts_after_crash(rewrites), ElementsAre("", "n", "old"));
+    const auto grows = [](Disk& disk) {
+        disk(SYS_ftruncate, disk.open("a"), 6);
+        disk(SYS_pwrite64, disk.open("a"), "DE", 2, 2);
+    };
+    using namespace std::string_literals;
+    EXPECT_THAT(texts_after_crash(grows), ElementsAre("olD", "olDE\0\0"s, "old", "old\0\0\0"s));
+}
+
+TEST(FileSystem, AFileThatMovesByALinkKeepsOneOfItsNames) {
+    for (uint64_t seed = 1; seed <= 50; ++seed) {
+        Disk disk(seed);
+        disk.store("a", "data");
+        disk.sync(".");
+        disk(SYS_mkdirat, AT_FDCWD, "new", 0755);
+        disk(SYS_linkat, AT_FDCWD, "a", AT_FDCWD, "new/a", 0);
+        disk(SYS_unlinkat, AT_FDCWD, "a", 0);
+        disk.restart(CrashRule::Torn);
+        EXPECT_TRUE(disk.text_of("a") == "data" || disk.text_of("new/a") == "data") << seed;
+    }
+}
+
+TEST(FileSystem, OnlyExt4ReplacesAFileWithItsDataAndKeepsNamesInOrder) {
+    const auto replaces = [](Disk& disk) {
+        disk.append("b", "new");
+        disk.rename("b", "a");
+    };
+    EXPECT_THAT(texts_after_crash(replaces), ElementsAre("", "new", "old"));
+    EXPECT_THAT(texts_after_crash(replaces, true), ElementsAre("new", "old"));
+    for (const bool lenient : {false, true}) {
+        bool has_gap = false;
+        for (uint64_t seed = 1; seed <= 50; ++seed) {
+            Disk disk(seed, lenient);
+            disk.open("first");
+            disk.open("second");
+            disk.restart(CrashRule::Torn);
+            has_gap |= disk.text_of("first") == "no file" && disk.text_of("second").empty();
+        }
+        EXPECT_NE(has_gap, lenient);
+    }
+}
+
+TEST(FileSystem, AKillKeepsTheCacheButStoresNothing) {
+    Disk disk;
+    disk.store("a", "old");
+    disk.sync(".");
+    disk.append("a", " and new");
+    disk.append("b", "new");
+    disk.append("/run/c", "new");
+    disk.kill();
+    EXPECT_EQ(disk.text_of("a") + disk.text_of("b") + disk.text_of("/run/c"), "old and newnewnew");
+    EXPECT_THAT(disk.restart(),
+                ElementsAre("the creation of 'b'", "writes to 'a'", "writes to 'b'"));
+    EXPECT_EQ(disk.text_of("a"), "old");
+}
+
+TEST(FileSystem, AKillUndoesWhatRanAheadOfASync) {
+    Disk disk;
+    disk.append("a", "before");
+    disk.append("b", "other");
+    disk.files.begin_pause();
+    disk.append("a", " and after");
+    disk.rename("a", "b");
+    disk.append("c", "after");
+    disk.kill();
+    EXPECT_EQ(disk.text_of("a") + disk.text_of("b") + disk.text_of("c"), "beforeotherno file");
+}
+
+TEST(FileSystem, ADiskThatFillsUpTakesAPartOfAWrite) {
+    std::set<long> counts;
+    for (uint64_t seed = 1; seed <= 30; ++seed) {
+        Disk disk(seed);
+        disk.append("a", "old");
+        disk.write_error = ENOSPC;
+        const long count = disk.append("a", std::string(2000, 'x'));
+        counts.insert(count);
+        EXPECT_EQ(std::ssize(disk.text_of("a")), 3 + count);
+        EXPECT_EQ(disk.append("a", std::string(2000, 'x')), -ENOSPC);
+    }
+    EXPECT_THAT(counts, ElementsAre(509, 1021, 1533));
+}
+
+TEST(FileSystem, ASynchronousWriteStoresOnlyItsPages) {
+    Disk disk;
+    disk.store("a", std::string(8192, '.'));
+    disk.sync(".");
+    disk(SYS_pwrite64, disk.open("a"), "ab", 2, 4095);
+    disk(SYS_pwrite64, disk.open("a", O_WRONLY | O_DSYNC), "c", 1, 4097);
+    disk.restart();
+    EXPECT_EQ(disk.text_of("a").substr(4095, 3), ".bc");
+}
+
+TEST(FileSystem, MsyncStoresItsRangeOfEachMapping) {
+    Disk disk;
+    for (const char* name : {"a", "b"}) disk.store(name, std::string(8192, '.'));
+    disk.sync(".");
+    const SystemCall all{0,
+                         {disk(SYS_mmap, 0, 16384, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)}};
+    char* memory = all.pointer(0);
+    disk(SYS_mmap, memory, 8192, PROT_WRITE, MAP_SHARED | MAP_FIXED, disk.open("a"), 0);
+    disk(SYS_mmap, memory + 8192, 8192, PROT_WRITE, MAP_SHARED | MAP_FIXED, disk.open("b"), 0);
+    std::fill_n(memory, 16384, 'x');
+    EXPECT_EQ(disk.text_of("a"), std::string(8192, 'x'));
+    EXPECT_EQ(disk(SYS_msync, memory + 1, 4096, MS_SYNC), -EINVAL);
+    EXPECT_EQ(disk(SYS_msync, memory + 4096, 4097, MS_SYNC), 0);
+    disk.restart();
+    EXPECT_EQ(disk.text_of("a").substr(4095, 2) + disk.text_of("b").substr(4095, 2), ".xx.");
+}
+
+TEST(FileSystem, AFailedSyncDoesNotForgetATruncation) {
+    Disk disk;
+    disk.store("a", "older");
+    disk.sync(".");
+    disk.open("a", O_WRONLY | O_TRUNC);
+    disk.syncs_fail = true;
+    disk.sync("a");
+    disk.syncs_fail = false;
+    disk.store("a", "new");
+    disk.restart();
+    EXPECT_EQ(disk.text_of("a"), "new");
+}
+
 TEST(FileSystem, NoLaterSyncStoresWhatAFailedOneHasLost) {
     Disk disk;
     disk.append("a", "first");
@@ -182,9 +333,9 @@ TEST(FileSystem, ARemovedFileGivesBackItsMirror) {
 TEST(FileSystem, ErrorsChangeNothingAndSpareTheMemory) {
     Disk disk;
     disk.append("a", "old");
-    disk.write_error = ENOSPC;
-    EXPECT_EQ(disk.append("a", "more"), -ENOSPC);
-    EXPECT_EQ(disk.open("b"), -ENOSPC);
+    disk.write_error = EIO;
+    EXPECT_EQ(disk.append("a", "more"), -EIO);
+    EXPECT_EQ(disk.open("b"), -EIO);
     EXPECT_EQ(disk.text_of("a") + disk.text_of("b"), "oldno file");
     disk.store("/run/settings", "1");
     EXPECT_EQ(disk.text_of("/run/settings"), "1");
@@ -202,7 +353,7 @@ TEST(FileSystem, DamageSparesTheLastSyncAndEndsWithTheNextCrash) {
         disk.files.damage(mix(chance, 1));
         EXPECT_FALSE(disk.text_of("a").starts_with("older"));
         EXPECT_TRUE(disk.text_of("a").ends_with("newest"));
-        disk.restart();
+        chance % 2 == 0 ? disk.kill() : void(disk.restart());
         EXPECT_EQ(disk.text_of("a"), "oldernewest");
     }
 }

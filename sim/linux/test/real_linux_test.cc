@@ -11,7 +11,9 @@
 #include <sys/eventfd.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -26,11 +28,15 @@ namespace {
 
 constexpr std::size_t kSlots = 6;
 
+volatile std::sig_atomic_t real_sigpipes = 0;
+
 struct Side {
     std::function<long(const SystemCall&)> make;
+    std::string path = {};
     int folder = -1;
     std::array<int, kSlots> slots{-1, -1, -1, -1, -1, -1};
     int epoll = -1;
+    int sigpipes = 0;
     int listener = -1;
     sockaddr_in address{AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {}};
 
@@ -140,6 +146,50 @@ std::string step_of_paths(Side& side, Dice& dice) {
     }
 }
 
+std::string step_of_links(Side& side, Dice& dice) {
+    const std::string one = dice.path();
+    const std::string other = dice.path();
+    const std::size_t slot = dice(kSlots);
+    const std::string opened = fmt::format("/proc/self/fd/{}", side.slots[slot]);
+    const auto said = [&](const char* name, const auto& result) {
+        return fmt::format("{} {} {} in slot {}: {}", name, one, other, slot, result);
+    };
+    struct stat status {};
+    std::string text(dice.of({1U, 100U}), '-');
+    const uint64_t kind = dice(6);
+    if (kind < 2)
+        return said("symlink", side(SYS_symlinkat, other.c_str(), side.folder, one.c_str()));
+    if (kind == 2) {
+        const long result =
+            side(SYS_readlinkat, side.folder, one.c_str(), text.data(), text.size());
+        return said("readlink", fmt::format("{} {}", text, result));
+    }
+    if (kind == 3) {
+        const long result =
+            dice(3) == 0
+                ? side(SYS_newfstatat, AT_FDCWD, opened.c_str(), &status, 0)
+                : side(SYS_newfstatat, side.folder, one.c_str(), &status, AT_SYMLINK_NOFOLLOW);
+        return said("lstat", words_of_status(result, status));
+    }
+    if (kind == 4) {
+        const std::string& from = dice(3) == 0 ? other : opened;
+        return said("link", side(SYS_linkat, side.folder, from.c_str(), side.folder, one.c_str(),
+                                 AT_SYMLINK_FOLLOW));
+    }
+    const int flags = O_RDWR | O_NOFOLLOW | dice.of({0, O_CREAT});
+    return said(
+        "open",
+        fmt::format("{:o} {}", flags,
+                    side.keep(slot, side(SYS_openat, side.folder, one.c_str(), flags, 0644))));
+}
+
+std::string step_of_nameless_files(Side& side, Dice& dice) {
+    const std::string path = dice(2) == 0 ? "." : dice.path();
+    const int flags = O_TMPFILE | dice.of({O_RDONLY, O_WRONLY, O_RDWR, O_RDWR | O_EXCL});
+    const long result = side(SYS_openat, side.folder, path.c_str(), flags, 0644);
+    return fmt::format("nameless {} {:o}: {}", path, flags, side.keep(dice(kSlots), result));
+}
+
 std::string step_of_transfers(Side& side, Dice& dice) {
     const std::size_t slot = dice(kSlots);
     const int it = side.slots[slot];
@@ -149,7 +199,7 @@ std::string step_of_transfers(Side& side, Dice& dice) {
     struct stat status {};
     // Linux takes each part of a writev to an eventfd as a write.
     const bool is_counter = side(SYS_fstat, it, &status) == 0 && (status.st_mode & S_IFMT) == 0;
-    const uint64_t kind = dice(12);
+    const uint64_t kind = dice(13);
     long result = 0;
     if (bytes.empty()) return "nothing";
     if (kind < 3) result = side(SYS_write, it, bytes.data(), bytes.size());
@@ -160,6 +210,9 @@ std::string step_of_transfers(Side& side, Dice& dice) {
     if (kind == 8) result = side(SYS_pread64, it, bytes.data(), bytes.size(), dice(2000));
     if (kind == 9) result = side(SYS_recvfrom, it, bytes.data(), bytes.size(), MSG_PEEK, 0, 0);
     if (kind == 10 && dice(2) == 0) result = side(SYS_close, std::exchange(side.slots[slot], -1));
+    if (kind == 12)
+        result =
+            side(SYS_sendto, it, bytes.data(), bytes.size(), dice.of<int>({0, MSG_NOSIGNAL}), 0, 0);
     if (kind == 11) return "dup: " + side.keep(dice(kSlots), side(SYS_dup, it));
     return fmt::format("transfer {} of {} bytes in slot {}: {} {}", kind, bytes.size(), slot,
                        result, hash_bytes(bytes));
@@ -270,7 +323,96 @@ std::string step_of_tcp(Side& side, Dice& dice) {
     return said(kind == 6 ? "error" : "unread", result < 0 ? result : value);
 }
 
+std::string step_of_options(Side& side, Dice& dice) {
+    const auto [level, name] = dice.of<std::pair<int, int>>({{SOL_SOCKET, SO_SNDBUF},
+                                                             {SOL_SOCKET, SO_RCVBUF},
+                                                             {IPPROTO_TCP, TCP_KEEPIDLE},
+                                                             {IPPROTO_TCP, TCP_KEEPINTVL},
+                                                             {IPPROTO_TCP, TCP_KEEPCNT}});
+    const long socket = side(SYS_socket, dice.of({AF_INET, AF_UNIX}), SOCK_STREAM, 0);
+    const int asked = dice.of({0, 1, 127, 128, 4096, 40'000});
+    const long result = side(SYS_setsockopt, socket, level, name, &asked, sizeof asked);
+    int value = 0;
+    socklen_t size = sizeof value;
+    if (result == 0) side(SYS_getsockopt, socket, level, name, &value, &size);
+    side(SYS_close, socket);
+    msghdr message{};
+    const long error = side(SYS_recvmsg, side.listener, &message, MSG_ERRQUEUE);
+    return fmt::format("option {} to {}: {} {} {}", name, asked, value, error, result);
+}
+
+// No datagram is sent.
+std::string step_of_udp(Side& side, Dice& dice) {
+    const std::size_t slot = dice(2);
+    const int it = side.slots[slot];
+    const auto said = [&](const char* name, const auto& result) {
+        return fmt::format("{} in slot {}: {}", name, slot, result);
+    };
+    sockaddr_in address = side.address;
+    socklen_t size = sizeof address;
+    const uint64_t kind = dice(8);
+    if (kind == 0)
+        return said("socket",
+                    side.keep(slot, side(SYS_socket, AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0)));
+    if (kind == 1) return said("connect", side(SYS_connect, it, &address, size));
+    if (kind == 2) return said("listen", side(SYS_listen, it, 1));
+    if (kind == 3) return said("accept", side(SYS_accept4, it, 0, 0, 0));
+    if (kind == 4) return said("read", side(SYS_read, it, &address, size));
+    address.sin_port = 0;
+    if (kind == 5) return said("bind", side(SYS_bind, it, &address, size));
+    const long result = side(kind == 6 ? SYS_getsockname : SYS_getpeername, it, &address, &size);
+    return said("name",
+                fmt::format("{:x} {} {}", address.sin_addr.s_addr, address.sin_port != 0, result));
+}
+
+std::string step_of_mappings(Side& side, Dice& dice) {
+    const int it = side.slots[dice(kSlots)];
+    const int access = dice.of({PROT_READ, PROT_READ | PROT_WRITE});
+    const long memory = side(SYS_mmap, 0, 8192, access, MAP_SHARED, it, dice.of({0, 4096}));
+    if (memory < 0) return fmt::format("mmap {}: {}", access, memory);
+    const long begin = memory + dice.of({0, 4096, 100});
+    const int size = dice.of({0, 1, 4096});
+    const long result =
+        side(SYS_msync, begin, size, dice.of({MS_SYNC, MS_ASYNC, MS_SYNC | MS_ASYNC}));
+    side(SYS_munmap, memory, 8192);
+    return fmt::format("msync: {}", result);
+}
+
+std::string step_of_unix_sockets(Side& side, Dice& dice) {
+    const std::size_t slot = dice(kSlots);
+    const int it = side.slots[slot];
+    const std::string name = dice.of({"s", "t"});
+    const bool is_abstract = dice(3) == 0;
+    // The folder is unique on the real machine, and so is an abstract name that has it.
+    const std::string path =
+        fmt::format("{}{}/{}", std::string(is_abstract ? 1 : 0, '\0'), side.path, name);
+    sockaddr_un address{AF_UNIX, {}};
+    path.copy(address.sun_path, sizeof address.sun_path - 1);
+    const auto said = [&](const char* call, const auto& result) {
+        return fmt::format("{} {} {} in slot {}: {}", call, name, is_abstract, slot, result);
+    };
+    const uint64_t kind = dice(12);
+    if (kind < 6) {
+        const long socket = side(SYS_socket, AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
+        const long result =
+            side(kind < 3 ? SYS_bind : SYS_connect, socket, &address, sizeof address);
+        if (kind < 2) side(SYS_listen, socket, 1000);
+        side.keep(slot, socket);
+        return said(kind < 3 ? "bind" : "connect", result);
+    }
+    if (kind < 9)
+        return said("accept", side.keep(dice(kSlots), side(SYS_accept4, it, 0, 0, SOCK_NONBLOCK)));
+    if (kind == 9) return said("unlink", side(SYS_unlinkat, side.folder, name.c_str(), 0));
+    if (kind == 10) return said("shutdown", side(SYS_shutdown, it, dice(3)));
+    socklen_t size = sizeof address;
+    address = {};
+    const long result = side(dice.of({SYS_getsockname, SYS_getpeername}), it, &address, &size);
+    const std::size_t length = address.sun_path[0] != 0 ? size - side.path.size() : size;
+    return said("name", result < 0 ? result : static_cast<long>(length));
+}
+
 void prepare(Side& side, const std::string& folder) {
+    side.path = folder;
     side.folder = static_cast<int>(side(SYS_openat, AT_FDCWD, folder.c_str(), O_RDONLY));
     side.epoll = static_cast<int>(side(SYS_epoll_create1, 0));
     side.listener = static_cast<int>(side(SYS_socket, AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0));
@@ -320,7 +462,12 @@ std::string difference_in(uint64_t seed, const std::vector<Step>& kinds,
     const Result<TemporaryFolder> folder = TemporaryFolder::make("linux");
     TcpDirectory directory;
     TestHost host(directory, 1, seed);
-    Side simulated{[&](const SystemCall& call) { return host.finish(call); }};
+    Side simulated{[&](const SystemCall& call) {
+        const long result = host.finish(call);
+        simulated.sigpipes += raises_sigpipe(call, result) ? 1 : 0;
+        return result;
+    }};
+    real_sigpipes = 0;
     Side real{[](const SystemCall& call) {
         const auto [a, b, c, d, e, f] = call.arguments;
         const long result = ::syscall(call.number, a, b, c, d, e, f);
@@ -340,8 +487,11 @@ std::string difference_in(uint64_t seed, const std::vector<Step>& kinds,
         const std::string got = make(simulated, other);
         outcomes.insert(expected.substr(0, expected.find(' ')) +
                         expected.substr(std::min(expected.rfind(" -"), expected.size()), 4));
-        differs = got != expected;
-        story.append(expected).append(differs ? "\nbut simulated: " + got : "\n");
+        differs = got != expected || simulated.sigpipes != real_sigpipes;
+        story.append(expected).append(
+            differs ? fmt::format("\nwith {} SIGPIPE, but simulated: {}\nwith {}",
+                                  int{real_sigpipes}, got, simulated.sigpipes)
+                    : "\n");
     }
     for (const int it : real.slots) real(SYS_close, it);
     for (const int it : {real.folder, real.epoll, real.listener}) real(SYS_close, it);
@@ -349,7 +499,7 @@ std::string difference_in(uint64_t seed, const std::vector<Step>& kinds,
 }
 
 void compare(const std::vector<Step>& kinds, std::size_t outcomes_min, uint64_t seeds = 100) {
-    const auto before = std::signal(SIGPIPE, SIG_IGN);
+    const auto before = std::signal(SIGPIPE, [](int) { real_sigpipes = real_sigpipes + 1; });
     std::set<std::string> outcomes;
     std::string difference;
     for (uint64_t seed = 1; seed <= seeds && difference.empty(); ++seed)
@@ -363,6 +513,10 @@ const std::vector<Step> kOfFiles = {step_of_paths, step_of_paths, step_of_transf
 const std::vector<Step> kOfPipes = {step_of_pipes, step_of_transfers, step_of_transfers,
                                     step_of_waiting, step_of_waiting};
 const std::vector<Step> kOfTcp = {step_of_tcp, step_of_transfers, step_of_waiting};
+const std::vector<Step> kOfLinks = {step_of_links, step_of_links, step_of_paths, step_of_paths,
+                                    step_of_transfers};
+const std::vector<Step> kOfUnixSockets = {step_of_unix_sockets, step_of_unix_sockets,
+                                          step_of_transfers, step_of_waiting};
 
 TEST(RealLinux, AgreesOnFilesAndFolders) {
     compare(kOfFiles, 45);
@@ -376,8 +530,40 @@ TEST(RealLinux, AgreesOnTcp) {
     compare(kOfTcp, 18);
 }
 
+TEST(RealLinux, AgreesOnSymbolicLinks) {
+    compare(kOfLinks, 45);
+}
+
+TEST(RealLinux, AgreesOnNamelessFiles) {
+    const Result<TemporaryFolder> folder = TemporaryFolder::make("linux");
+    const int file = ::open(folder.value().path().c_str(), O_TMPFILE | O_WRONLY, 0600);
+    if (file < 0 && errno == EOPNOTSUPP) GTEST_SKIP() << "the temporary folder lacks O_TMPFILE";
+    ::close(file);
+    compare({step_of_nameless_files, step_of_links, step_of_paths, step_of_transfers}, 45, 50);
+}
+
+TEST(RealLinux, AgreesOnUnixSockets) {
+    compare(kOfUnixSockets, 18);
+}
+
+TEST(RealLinux, AgreesOnTheAddressesOfUdp) {
+    compare({step_of_udp}, 10, 10);
+}
+
+TEST(RealLinux, AgreesOnMappings) {
+    compare({step_of_paths, step_of_mappings}, 20, 20);
+}
+
+TEST(RealLinux, AgreesOnOptionsOfSockets) {
+    compare({step_of_options}, 3, 2);
+}
+
 TEST(RealLinux, DISABLED_AgreesOnManySequences) {
     for (const std::vector<Step>& kinds : {kOfFiles, kOfPipes, kOfTcp}) compare(kinds, 18, 1500);
+}
+
+TEST(RealLinux, DISABLED_AgreesOnManySequencesOfNames) {
+    for (const std::vector<Step>& kinds : {kOfLinks, kOfUnixSockets}) compare(kinds, 18, 500);
 }
 
 }  // namespace

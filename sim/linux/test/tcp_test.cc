@@ -27,6 +27,19 @@ struct TwoServers {
         EXPECT_EQ(one(SYS_connect, socket, &to, sizeof to), -EINPROGRESS);
         return socket;
     }
+    // It probes after 1 s, and gives up 2 s later.
+    void keep_alive(long socket) {
+        for (const auto& [level, name, value] :
+             {std::tuple<int, int, int>(SOL_SOCKET, SO_KEEPALIVE, 1),
+              {IPPROTO_TCP, TCP_KEEPIDLE, 1},
+              {IPPROTO_TCP, TCP_KEEPINTVL, 1},
+              {IPPROTO_TCP, TCP_KEEPCNT, 2}})
+            EXPECT_EQ(one(SYS_setsockopt, socket, level, name, &value, sizeof value), 0);
+    }
+    long read_byte(long socket) {
+        char byte = 0;
+        return one(SYS_read, socket, &byte, 1);
+    }
     // Each millisecond, up to three messages of each server arrive or are lost.
     void run(int millis) {
         for (; millis > 0; --millis) {
@@ -81,19 +94,127 @@ TEST(Tcp, BytesArriveOnceAndInOrder) {
     }
 }
 
-TEST(Tcp, ARestartedServerResetsItsOldConnections) {
+TEST(Tcp, AfterAPowerCutOnlyAWriteOrKeepaliveEndsAConnection) {
+    TwoServers both;
+    TwoServers::listen(both.two);
+    const long idle = both.connect();
+    const long probing = both.connect();
+    both.keep_alive(probing);
+    both.run(5000);
+    both.two.restart();
+    EXPECT_EQ(both.read_byte(probing), -EAGAIN);
+    both.run(1010);
+    EXPECT_EQ(both.read_byte(probing), -ECONNRESET);
+    both.run(130'000);
+    EXPECT_EQ(both.read_byte(idle), -EAGAIN);
+    EXPECT_EQ(both.one(SYS_write, idle, "x", 1), 1);
+    const long refused = both.connect();
+    both.run(5);
+    EXPECT_EQ(both.read_byte(idle), -ECONNRESET);
+    EXPECT_EQ(both.read_byte(refused), -ECONNREFUSED);
+}
+
+TEST(Tcp, KeepaliveGivesUpAfterItsProbes) {
     TwoServers both;
     TwoServers::listen(both.two);
     const long socket = both.connect();
-    char byte = 0;
+    both.keep_alive(socket);
+    both.run(10);
+    both.is_cut = true;
+    both.run(2900);
+    EXPECT_EQ(both.read_byte(socket), -EAGAIN);
+    both.run(200);
+    EXPECT_EQ(both.read_byte(socket), -ETIMEDOUT);
+}
+
+TEST(Tcp, TheKernelClosesTheConnectionsOfAKilledProcess) {
+    for (const bool is_cut : {false, true}) {
+        TwoServers both;
+        const long listener = TwoServers::listen(both.two);
+        const long orderly = both.connect();
+        const long unread = both.connect();
+        const long in_backlog = both.connect();
+        both.run(10);
+        for (int left = 2; left > 0; --left) both.two(SYS_accept4, listener, 0, 0, 0);
+        both.one(SYS_write, unread, "x", 1);
+        both.run(10);
+        both.is_cut = is_cut;
+        both.two.kill();
+        both.run(500);
+        both.is_cut = false;
+        if (is_cut) both.run(100);
+        EXPECT_EQ(both.read_byte(orderly), 0);
+        EXPECT_EQ(both.read_byte(unread), -ECONNRESET);
+        EXPECT_EQ(both.read_byte(in_backlog), -ECONNRESET);
+        EXPECT_EQ(both.two.calls->next_timer(), Instant::never());
+        EXPECT_EQ(both.one(SYS_write, orderly, "x", 1), 1);
+        if (is_cut) both.run(5);
+        EXPECT_EQ(both.one(SYS_write, orderly, "x", 1), -EPIPE);
+    }
+}
+
+TEST(Tcp, SmallBuffersMakeWritesShortAndSurviveLostWindows) {
+    for (uint64_t seed = 1; seed <= 20; ++seed) {
+        TwoServers both(seed);
+        both.is_rough = true;
+        const int asked = 4096;
+        const long listener = TwoServers::listen(both.two);
+        const long writer = both.connect();
+        both.two(SYS_setsockopt, listener, SOL_SOCKET, SO_RCVBUF, &asked, sizeof asked);
+        both.one(SYS_setsockopt, writer, SOL_SOCKET, SO_SNDBUF, &asked, sizeof asked);
+        both.run(1000);
+        const long reader = both.two(SYS_accept4, listener, 0, 0, SOCK_NONBLOCK);
+        std::string bytes(100'000, 'x');
+        for (int round = 0; round < 10; ++round) {
+            for (int part = 0; part < 2; ++part, both.run(500))
+                ASSERT_EQ(both.one(SYS_write, writer, bytes.data(), bytes.size()), 2 * asked)
+                    << seed;
+            ASSERT_EQ(both.one(SYS_write, writer, bytes.data(), bytes.size()), -EAGAIN) << seed;
+            for (int part = 0; part < 2; ++part, both.run(500))
+                ASSERT_EQ(both.two(SYS_read, reader, bytes.data(), bytes.size()), 2 * asked)
+                    << seed;
+        }
+    }
+}
+
+TEST(Tcp, OnlyAnUnguardedWriteRaisesSigpipe) {
+    EXPECT_TRUE(raises_sigpipe({SYS_write}, -EPIPE));
+    EXPECT_TRUE(raises_sigpipe({SYS_sendto, {3, 0, 1, MSG_DONTWAIT}}, -EPIPE));
+    EXPECT_FALSE(raises_sigpipe({SYS_write}, -ECONNRESET));
+    EXPECT_FALSE(raises_sigpipe({SYS_sendto, {3, 0, 1, MSG_NOSIGNAL}}, -EPIPE));
+    EXPECT_FALSE(raises_sigpipe({SYS_sendmsg, {3, 0, MSG_NOSIGNAL}}, -EPIPE));
+}
+
+TEST(Clocks, OnlyTimesOfTheWallClockFollowItsStep) {
+    TwoServers both;
+    TestHost& host = both.one;
+    timespec wall{};
+    host(SYS_clock_gettime, CLOCK_REALTIME, &wall);
+    const itimerspec soon{{}, {2, 0}};
+    const itimerspec at{{}, {wall.tv_sec + 2, 0}};
+    std::array<long, 3> timers{};
+    for (long& each : timers) each = host(SYS_timerfd_create, CLOCK_REALTIME, TFD_NONBLOCK);
+    host(SYS_timerfd_settime, timers[0], 0, &soon, 0);
+    host(SYS_timerfd_settime, timers[1], TFD_TIMER_ABSTIME, &at, 0);
+    host(SYS_timerfd_settime, timers[2], TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET, &at, 0);
+    SystemCall sleep{SYS_clock_nanosleep,
+                     {CLOCK_REALTIME, TIMER_ABSTIME, as_argument(&at.it_value)}};
+    ASSERT_EQ(host.calls->call(sleep), kCallWaits);
+    host.step = seconds(-1);
+    host.calls->on_time();
+    EXPECT_GT(std::ranges::count(host.woken, sleep.awaited), 0);
+    uint64_t count = 0;
+    EXPECT_EQ(host(SYS_read, timers[2], &count, 8), -ECANCELED);
+    both.run(2000);
+    EXPECT_EQ(host(SYS_read, timers[0], &count, 8), 8);
+    EXPECT_EQ(host(SYS_read, timers[1], &count, 8), -EAGAIN);
+    EXPECT_EQ(host.calls->call(sleep), kCallWaits);
     both.run(1000);
-    EXPECT_EQ(both.one(SYS_read, socket, &byte, 1), -EAGAIN);
-    both.two.restart();
-    both.run(500);
-    EXPECT_EQ(both.one(SYS_read, socket, &byte, 1), -ECONNRESET);
-    const long refused = both.connect();
-    both.run(5);
-    EXPECT_EQ(both.one(SYS_read, refused, &byte, 1), -ECONNREFUSED);
+    EXPECT_EQ(host(SYS_read, timers[1], &count, 8), 8);
+    EXPECT_EQ(host.calls->call(sleep), 0);
+    struct stat status {};
+    host(SYS_fstat, host(SYS_openat, AT_FDCWD, "a", O_CREAT, 0644), &status);
+    EXPECT_EQ(status.st_mtim.tv_sec, wall.tv_sec + 2);
 }
 
 TEST(Tcp, OnlyAUserTimeoutEndsAConnectionInAShortPartition) {
@@ -132,7 +253,7 @@ TEST(Tcp, ABlockingCallToItselfDoesNotWaitForWhatHasHappened) {
     const long socket = both.one(SYS_socket, AF_INET, SOCK_STREAM, 0);
     const sockaddr_in own = TwoServers::address_of(TcpAddress::kLoopback);
     EXPECT_EQ(both.one(SYS_connect, socket, &own, sizeof own), 0);
-    const std::string bytes(Tcp::kBufferBytes + 1, 'x');
+    const std::string bytes((1 << 20) + 1, 'x');
     EXPECT_EQ(both.one(SYS_write, socket, bytes.data(), bytes.size()), std::ssize(bytes));
 }
 
@@ -162,7 +283,7 @@ TEST(Tcp, AWaitEndsByItsEventOrItsTimeout) {
     const long socket = both.connect();
     both.run(10);
     both.two(SYS_accept4, listener, 0, 0, 0);
-    const std::string bytes(Tcp::kBufferBytes, 'x');
+    const std::string bytes(1 << 20, 'x');
     EXPECT_EQ(both.one(SYS_write, socket, bytes.data(), bytes.size()), std::ssize(bytes));
     pollfd writer{static_cast<int>(socket), POLLOUT, 0};
     SystemCall poll{SYS_ppoll, {as_argument(&writer), 1}};

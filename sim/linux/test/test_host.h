@@ -46,7 +46,9 @@ class TestHost : public LinuxHost {
     long operator()(long number, Values... values) {
         return finish({number, {as_argument(values)...}});
     }
-    void end_sync() { calls->on_synced(syncs_fail, CrashRule::LoseAll); }
+    void end_sync() {
+        calls->on_synced(files.end_sync(syncs_fail, CrashRule::LoseAll), syncs_fail);
+    }
     std::vector<std::string> restart(CrashRule rule = CrashRule::LoseAll) {
         calls.reset();
         std::vector<std::string> lost = files.crash(rule);
@@ -55,6 +57,17 @@ class TestHost : public LinuxHost {
         return lost;
     }
 
+    // Only the process dies.
+    void kill() {
+        const std::vector<Tcp::Message> last = calls->end_process();
+        calls.reset();
+        files.end_process();
+        sent.clear();
+        for (const Tcp::Message& each : last) sent.emplace_back(each.server, each.bytes);
+        calls.emplace(*this, files, directory_);
+    }
+
+    Duration wall_step() override { return step; }
     Instant now() override { return clock; }
     uint64_t draw() override { return mix(++draws_, 1); }
     void send(uint32_t server, std::string_view message) override {
@@ -62,13 +75,16 @@ class TestHost : public LinuxHost {
     }
     void wake(const void* object) override { woken.push_back(object); }
     int disk_error(DiskAccess access, uint64_t) override {
-        return access == DiskAccess::Read ? 0 : write_error;
+        return access == DiskAccess::Growth || (access == DiskAccess::Change && !is_disk_full())
+                   ? write_error
+                   : 0;
     }
     bool is_disk_full() override { return write_error == ENOSPC; }
     void begin_sync() override {}
     void print(std::string_view, bool) override {}
 
     Instant clock = Instant{} + seconds(1);
+    Duration step;
     int write_error = 0;
     bool syncs_fail = false;
     std::deque<std::pair<uint32_t, std::string>> sent;

@@ -5,7 +5,7 @@
 # Sweeps over many seeds, or over many variants of one feature.
 set(long_tests
     ".*WithManySeeds.*" library guide tutorial swarm_coverage "(chat|election|files|job_queue|stack)_scenarios"
-    student_system kit_journal threads_race_LostWakeUp "sabotage_(maelstrom|mit_labs).*"
+    student_system kit_journal threads_race_LostWakeUp "sabotage_mit_labs.*"
     "maelstrom_(raft|wrong_read|spins|java|ruby)" "mit_labs_(example|example_with_snapshots|snapshots)"
     "operator_files_.*" "between_backups_.*_log" SystemTest.HuntFindsTheBug student_with_a_short_log_is_told_so
     "ProductionCore.IsAcceptedW.*" "slow_(entries_held_up|one_instant)"

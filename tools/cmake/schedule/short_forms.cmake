@@ -21,4 +21,4 @@ short_form(maelstrom_raft wavetank run --swarm --system ${systems}/maelstrom_raf
 short_form(mit_labs_snapshots wavetank run scenarios/systems/mit_labs/snapshots.textproto
     --system ${systems}/mit_labs_example_with_snapshots.so --seed 1 --check-determinism)
 short_form(maelstrom_ruby wavetank run scenarios/systems/maelstrom/partitions.textproto
-    --system ${systems}/maelstrom_ruby.so --seed 1)
+    --exec scenarios/systems/maelstrom/test/with_threads.rb --client maelstrom --seed 1)

@@ -191,8 +191,8 @@ Result<std::string> run_command_of(const Program& program, const Arguments& give
     if (!scenario.ok()) return scenario.error();
     const uint64_t seed = *run.value().seed;
     const ScenarioOrigin origin = origin_of(scenario.value().text.value_or(""));
-    if (origin.real || !origin.upgrade.empty())
-        return Error{"bisect cannot repeat a run with --real or --upgrade"};
+    if (origin.real || !origin.upgrade.empty() || !origin.executable.command.empty())
+        return Error{"bisect cannot repeat a run with --real, --upgrade or --exec"};
     if (!origin.system.empty() && !option::kSystem.in(given))
         return Error{"this is a run with --system; give the library that --build makes"};
     if (!origin.application.empty() && !option::kProgram.in(given))

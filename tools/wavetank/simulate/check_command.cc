@@ -16,6 +16,7 @@
 #include "scenarios/run/varied_scenarios.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/inert_output.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
 namespace wavetank {
@@ -208,6 +209,8 @@ class FileChecks {
 };
 
 Result<int> run_check(const Program& program, const Arguments& arguments) {
+    const InertOutput out(program.out);
+    const InertOutput err(program.err);
     if (arguments.words.empty()) {
         return Error{"which scenario? Give a file or a folder"};
     }

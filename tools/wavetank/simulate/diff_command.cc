@@ -24,6 +24,7 @@
 #include "scenarios/run/one_run.h"
 #include "sim/record/run_end.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/executable_options.h"
 #include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
@@ -308,6 +309,7 @@ the older one's. The seed may also precede the scenario.
     row::as_for_run(option::kRow),
     row::as_for_run(option::kKnownFailure),
     row::as_for_run(option::kEndAtKnown),
+    row::like(kExecutableOptions),
     row::text(R"(
 example:
   wavetank diff ~/wavetank-0.1/wavetank 7 leader_crash --html diff.html

@@ -13,6 +13,7 @@
 #include "scenarios/run/explain.h"
 #include "sim/record/run_end.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/executable_options.h"
 #include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
@@ -198,6 +199,7 @@ run did not end, 64 wrong usage or file, 74 the file could not be written
     row::text("\nmore options:\n"),
     row::as_for_run(option::kSystem),
     row::as_for_run(option::kUpgrade),
+    row::like(kExecutableOptions),
     row::as_for_run(option::kNoConformance),
     row::as_for_run(option::kCheckDeterminism),
     row::as_for_run(option::kMatrix),

@@ -19,6 +19,7 @@
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/report_stand_ins.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/executable_options.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/runner_options.h"
@@ -113,6 +114,8 @@ Overview overview_of(const Runner& runner, const Hunt& hunt, const std::vector<K
         const bool is_broken = row.state == Requirement::State::Broken;
         if (row.kind == RequirementKind::OfRuns)
             overview.headline += is_broken ? "; a known failure is gone" : "; " + row.message;
+        if (row.kind == RequirementKind::OfSeed && is_broken)
+            overview.headline += "; a further run fails";
         if (row.kind == RequirementKind::OfLimit && is_broken) ++broken;
     }
     if (broken > 0)
@@ -336,6 +339,7 @@ examples:
     row::text("\nmore options:\n"),
     kJsonRow,
     row::as_for_run(option::kUpgrade),
+    row::like(kExecutableOptions),
     row::as_for_run(option::kNoConformance),
     row::as_for_run(option::kSet),
     row::as_for_run(option::kTimeout),

@@ -10,13 +10,15 @@
 #include "reports/measure/measured_plot.h"
 #include "reports/measure/measured_tables.h"
 #include "scenarios/measure/measuring.h"
-#include "scenarios/run/load_system.h"
+#include "scenarios/run/executable/saved_executable.h"
+#include "scenarios/run/executable/system_file.h"
 #include "scenarios/run/saved_failures.h"
 #include "scenarios/run/simulation_engine.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/plot_file.h"
 #include "tools/wavetank/base/report_stand_ins.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/executable_options.h"
 #include "tools/wavetank/simulate/progress_line.h"
 #include "tools/wavetank/simulate/run_request.h"
 #include "tools/wavetank/simulate/runner_options.h"
@@ -131,6 +133,28 @@ std::string name_of_library(const std::string& path) {
     return name.starts_with("lib") && name.size() > 3 ? name.substr(3) : name;
 }
 
+// That of --exec, which the runner has, or else the one that the files name; nothing if there is
+// none.
+Result<std::optional<SystemSetup>> executable_to_measure(const Arguments& given,
+                                                         const std::vector<LoadedScenario>& files,
+                                                         const Runner& runner) {
+    const SystemSetup system = runner.engine().system();
+    if (system.is_executable()) return std::optional(system);
+    std::optional<SystemSetup> saved;
+    std::optional<Executable> named;
+    for (const LoadedScenario& file : files) {
+        const ScenarioOrigin origin = origin_of(file.text);
+        if (origin.executable.command.empty() || kLibraries.in(given)) continue;
+        if (named == origin.executable) continue;
+        if (named) return Error{"these files have different commands; give --exec"};
+        named = origin.executable;
+        const auto loaded = load_saved_executable(origin, system.executable.folders);
+        if (!loaded.ok()) return Error{printable("'" + file.file + "' " + loaded.error().message)};
+        saved = loaded.value();
+    }
+    return saved;
+}
+
 // Without --system, the libraries of saved failures take its place.
 Result<std::vector<MeasuredSystem>> read_systems(const Program& program, const Arguments& given,
                                                  const std::vector<LoadedScenario>& files,
@@ -140,25 +164,34 @@ Result<std::vector<MeasuredSystem>> read_systems(const Program& program, const A
         const ScenarioOrigin origin = origin_of(file.text);
         if (auto error = apply_checks(core, origin, file.file)) return *error;
         if (!origin.upgrade.empty()) return Error{"measure cannot repeat a run with --upgrade"};
-        if (origin.system.empty() || kLibraries.in(given)) continue;
+        if (origin.system.empty() || kLibraries.in(given) || option::kExec.in(given)) continue;
         const Result<std::string> path = find_library(origin.system, origin, file.file);
         if (!path.ok()) return path.error();
         if (std::ranges::count(paths, path.value()) == 0) paths.push_back(path.value());
     }
     std::vector<MeasuredSystem> systems;
-    if (!option::kNoCore.in(given)) systems.push_back({"wavetank", &core});
+    if (!option::kNoCore.in(given)) {
+        const bool is_core = !option::kExec.in(given);
+        systems.push_back(
+            {"wavetank", is_core ? &core : &libraries->emplace_back(SystemSetup(), core).runner});
+    }
+    const auto executable = executable_to_measure(given, files, core);
+    if (!executable.ok()) return executable.error();
+    if (const std::optional<SystemSetup>& system = executable.value())
+        systems.push_back({"executable", &libraries->emplace_back(*system, core).runner});
     for (const std::string& path : paths) {
         if (!program.examples.empty()) {
             return Error{"--system is only for the key-value store of `wavetank`"};
         }
-        const Result<SystemSetup> system = load_system({.library = path, .upgrade = std::nullopt});
+        const Result<SystemSetup> system =
+            load_system_file({.library = path, .upgrade = std::nullopt});
         if (!system.ok()) return system.error();
         const std::string name = name_of_library(path);
         const bool is_used = std::ranges::count(systems, name, &MeasuredSystem::name) > 0;
         systems.push_back(
             {is_used ? path : name, &libraries->emplace_back(system.value(), core).runner});
     }
-    if (systems.empty()) return Error{"--no-core needs --system"};
+    if (systems.empty()) return Error{"--no-core needs --system or --exec"};
     return systems;
 }
 
@@ -260,6 +293,7 @@ examples:
   wavetank measure throughput --vary network.latency=1ms,10ms --set servers=5
 )"),
     row::more(),
+    row::like(kExecutableOptions),
     row::text("\nmore options:\n"),
     row::option(option::kSeed, "N", "only this seed"),
     row::option(option::kVariant, "NAME", "only this variant of the file; may be repeated"),

@@ -66,6 +66,11 @@ std::string go_build_script() {
 }
 
 std::string makefile(const SystemTemplate& chosen, const Program& program, bool is_go) {
+    if (chosen.is_executable) {
+        return fmt::format(
+            "# `make test` simulates the server as it is shipped.\nWAVETANK = {}\n{}",
+            path_of(program), chosen.rules);
+    }
     return fmt::format(R"(# `make` builds the library, `make test` simulates it.
 WAVETANK = {}
 {}
@@ -129,7 +134,8 @@ Result<int> run_new(const Program& program, const Arguments& given) {
     const std::string language = option::kLanguage.text(given);
     const SystemTemplate* chosen = find_template(language);
     if (chosen == nullptr) {
-        return Error{fmt::format("--language '{}': it is c, cpp, rust or go", language)};
+        return Error{fmt::format(
+            "--language '{}': it is c, cpp, rust, go, java, javascript or executable", language)};
     }
     const std::filesystem::path folder = given.words[1];
     std::error_code problem;
@@ -144,6 +150,14 @@ Result<int> run_new(const Program& program, const Arguments& given) {
     if (!written) {
         program.err << fmt::format("cannot write all files to '{}'\n", given.words[1]);
         return kExitNotWritten;
+    }
+    if (chosen->is_executable) {
+        program.out << fmt::format(
+            "{0}/{1} is a whole server. Test it:\n  make -C {0} test\nNext: put the command of "
+            "your "
+            "own server into {0}/Makefile\nThen search for its bugs:\n  make -C {0} test-all\n",
+            path_word(given.words[1]), chosen->files.front().name);
+        return kExitPassed;
     }
     program.out << fmt::format(
         "{0}/{1} elects a leader. Test it:\n  make -C {0} test\nNext: give it a log. What to write "
@@ -182,8 +196,11 @@ or replace it with your own Raft. The project uses the kit for its language:
 docs/kits.md, or docs/go.md. In C++, Rust and Go, its folder 'sockets' also has
 a whole Raft with its own sockets and files.
 
+With java, javascript or executable (in C), the project is a whole server that
+is tested as it is shipped. Its Makefile fits any server (docs/executables.md).
+
 )"),
-    row::option(option::kLanguage, "LANGUAGE", "c, cpp, rust or go"),
+    row::option(option::kLanguage, "LANGUAGE", "c, cpp, rust, go, java, javascript or executable"),
     row::text(R"(
 examples:
   wavetank new scenario scenarios/leader_fails.textproto

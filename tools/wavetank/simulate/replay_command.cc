@@ -25,6 +25,7 @@
 #include "sim/record/run_end.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/executable_options.h"
 #include "tools/wavetank/simulate/report_files.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
@@ -527,6 +528,7 @@ examples:
     row::as_for_run(option::kEndAtKnown),
     row::as_for_run(option::kSystem),
     row::as_for_run(option::kUpgrade),
+    row::like(kExecutableOptions),
     row::as_for_run(option::kNoConformance),
     row::as_for_run(option::kMatrix),
     row::as_for_run(option::kSet),
@@ -573,6 +575,7 @@ be written
     row::conflict(option::kRecorded, option::kSet),
     row::conflict(option::kRecorded, option::kSwarm),
     row::conflict(option::kRecorded, option::kSystem),
+    row::conflict(option::kRecorded, option::kExec),
     row::conflict(option::kRecorded, option::kUpgrade),
     row::conflict(option::kRecorded, option::kWriteEventDigests),
 };

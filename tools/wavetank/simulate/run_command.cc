@@ -31,10 +31,9 @@ Result<int> print_scenario(const Program& program, const Runner& runner, const R
                                                    : "file")};
     }
     const Selected& scenario = selected.scenarios[0];
-    const std::string text =
-        runner.engine().print(setup_of(runner.engine(), scenario, request.seeds[0]));
-    const ScenarioOrigin origin = origin_of(scenario.text.value_or(text));
-    program.out << (origin == origin_of(text) ? text : with_origin(text, origin));
+    const Setup setup = setup_of(runner.engine(), scenario, request.seeds[0]);
+    const std::string text = runner.engine().print(setup);
+    program.out << with_origin(text, origin_of(scenario.text.value_or(text)), setup.is_edited);
     return kExitPassed;
 }
 
@@ -112,12 +111,13 @@ constexpr CommandRow kRunRows[] = {
     row::text(R"(usage: wavetank run SCENARIO... [OPTIONS]
        wavetank run --swarm [OPTIONS]
 
-Runs scenarios with many seeds and checks every run. SCENARIO is the name of a
-scenario or folder in the library (leader_crash, elections), or a path. --swarm
-generates a random scenario from each seed.
+Runs and checks scenarios. SCENARIO is a path, or a file or folder of the
+library (leader_crash, elections). --swarm generates one from each seed.
 
 )"),
     row::option(option::kSystem, "LIBRARY", "test your own Raft; 'wavetank new system' starts one"),
+    row::option(option::kExec, "COMMAND",
+                "test your server as it is shipped (docs/executables.md)"),
     row::option(option::kSeed, "N", "only this seed; default: the file's seeds, or 1"),
     row::option(option::kSeeds, "18,30..50", "these plus the file's seeds; fresh: 1000 new seeds"),
     row::option(option::kFilter, "TEXT", "only the scenarios with this text in their names"),
@@ -164,9 +164,25 @@ examples:
     row::option(option::kHosts, "A,B,C", "with --real: on these hosts, over ssh"),
     row::option(option::kDir, "DIR",
                 "with --real: the folder for the servers' data; default: the temporary folder"),
-    row::option(option::kUpgrade, "LIBRARY",
-                "with --system: a rolling upgrade; each server runs this library after its first "
-                "restart, and the recovery restarts the others one by one"),
+    row::option(option::kUpgrade, "NEW",
+                "with --system or --exec: a rolling upgrade; each server runs this library or "
+                "command after its first restart, and the recovery restarts the others one by one"),
+    row::option(
+        option::kClient, "KIND:PORT",
+        "with --exec: the protocol of its clients, which is line, etcd, http or maelstrom; default "
+        "line:27000"),
+    row::option(option::kClientExec, "COMMAND",
+                "with --exec: your program that runs beside each server, listens on the port of "
+                "--client, and speaks the server's own protocol"),
+    row::option(option::kHttp, "NAME=TEXT",
+                "with --client http: a request or an answer, such as 'read=GET /kv/{key}' or "
+                "'value=200 {value}'; may be repeated"),
+    row::option(option::kStatus, "PATTERN",
+                "with --exec: a line of its log, such as 'became {role} at term {term}'; may be "
+                "repeated"),
+    row::option(option::kRead, "DIR",
+                "a real folder that an executable may read, besides the current one and its "
+                "runtime; may be repeated"),
     row::option(option::kNoConformance, "",
                 "check only safety and liveness, not conformance to Wavetank's own Raft; for Raft "
                 "variants (docs/checks.md)"),
@@ -211,6 +227,7 @@ factors of the matrix:
     row::text(R"(
 more examples:
   wavetank run --swarm --duration 10m --seeds fresh
+  wavetank run --swarm --duration 10m --seeds 5000..
   wavetank run my.textproto --seeds 1..50 --check-determinism
   wavetank run --swarm --seed 17 --print-scenario > seventeen.textproto
   wavetank run --matrix scenarios/library/general --seeds 1..20
@@ -231,6 +248,7 @@ file, 74 passed, but a report could not be written, 130 Ctrl-C
     row::conflict(option::kReal, option::kSwarm),
     row::conflict(option::kReal, option::kMatrix),
     row::conflict(option::kReal, option::kSystem),
+    row::conflict(option::kReal, option::kExec),
     row::conflict(option::kReal, option::kUpgrade),
     row::conflict(option::kReal, option::kCheckDeterminism),
     row::conflict(option::kReal, option::kDigests),

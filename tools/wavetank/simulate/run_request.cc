@@ -72,7 +72,11 @@ std::optional<Error> take_shard(const std::string& text, SeedSet* seeds) {
 std::optional<Error> read_seeds(const Arguments& arguments, RunRequest& request) {
     request.has_seeds = option::kSeed.in(arguments) || option::kSeeds.in(arguments);
     request.only_one = option::kSeed.in(arguments);
-    request.fresh = option::kSeeds.text(arguments) == "fresh";
+    const std::string list = option::kSeeds.text(arguments);
+    const bool is_open =
+        list.ends_with("..") && option::kDuration.in(arguments) &&
+        read_number("", list.substr(0, list.size() - 2), {.max = UINT64_MAX - kRunsMax}).ok();
+    request.fresh = list == "fresh";
     request.is_shard = option::kShard.in(arguments);
     if (option::kSeed.in(arguments)) {
         uint64_t seed = 0;
@@ -81,7 +85,7 @@ std::optional<Error> read_seeds(const Arguments& arguments, RunRequest& request)
     } else if (request.fresh) {
         request.seeds = fresh_seeds();
     } else if (request.has_seeds) {
-        Result<SeedSet> seeds = read_seed_list(option::kSeeds.text(arguments));
+        Result<SeedSet> seeds = read_seed_list(is_open ? list.substr(0, list.size() - 2) : list);
         if (!seeds.ok()) return seeds.error();
         request.seeds = std::move(seeds.value());
     }
@@ -97,11 +101,11 @@ std::optional<Error> read_seeds(const Arguments& arguments, RunRequest& request)
     }
     if (!option::kDuration.in(arguments)) return std::nullopt;
     if (option::kSeed.in(arguments)) {
-        return Error{"--duration needs many seeds; give --seeds A..B or none instead of --seed"};
+        return Error{"--duration needs many seeds; write --seeds N.. to begin with N"};
     }
     option::kDuration.read(arguments, &request.budget.emplace());
-    const bool is_range = request.has_seeds && !request.fresh;
-    if (!is_range) request.seeds = {request.seeds[0], request.seeds[0] + kRunsMax - 1};
+    request.has_open_end = !request.has_seeds || request.fresh || is_open;
+    if (request.has_open_end) request.seeds = {request.seeds[0], request.seeds[0] + kRunsMax - 1};
     request.has_seeds = true;
     return std::nullopt;
 }

@@ -37,6 +37,7 @@ struct RunRequest {
     // New runs are started until this time has passed. The range of `seeds` then has no end, unless
     // one was given.
     std::optional<Duration> budget;
+    bool has_open_end = false;  // the budget alone decides how many of `seeds` are run
     // The results of other machines are taken from this folder, and no runs are made. Empty: none.
     std::string merged_directory;
 

@@ -44,6 +44,10 @@ bool lacks_admin_requests(const SystemSetup& system) {
     return !system.empty() && !system.can().admin_requests && !system.can().shows_only_applied;
 }
 
+std::string cure_for_admin_requests(const SystemSetup& system) {
+    return system.is_executable() ? "write an adapter (docs/own-raft.md)" : "export wavetank_order";
+}
+
 }  // namespace
 
 RunSession::RunSession(const Program& program, Runner& runner, RunRequest request,
@@ -382,7 +386,8 @@ ResultStyle RunSession::style_of_result() const {
                       .notes = notes_};
     // A file that runs has said itself what it tests.
     if (lacks_admin_requests(runner_.engine().system()) && (request_.selection.swarm || unfit_ > 0))
-        style.untested.push_back({"members, transfers, lost disks", "export wavetank_order"});
+        style.untested.push_back(
+            {"members, transfers, lost disks", cure_for_admin_requests(runner_.engine().system())});
     if (unfit_ > 0) style.untested.push_back({unfit_words_, "--details says what each one needs"});
     // With other settings, seeds or rules, a PASS says nothing about a saved failure.
     const auto is_saved = [](const Selected& each) {
@@ -410,7 +415,8 @@ void RunSession::print_result() {
     }
     if (!session_.system.empty()) notes_ += "with " + printable(session_.system) + "\n";
     if (lacks_admin_requests(runner_.engine().system()))
-        notes_ += "members, transfers and lost disks are not tested; export wavetank_order\n";
+        notes_ += "members, transfers and lost disks are not tested; " +
+                  cure_for_admin_requests(runner_.engine().system()) + "\n";
     const bool whole = is_single() && session_.runs.size() == 1 &&
                        verdict_of(session_) == session_.runs[0].record.verdict();
     program_.out << result_lines(session_.requirements) << note_lines(session_.requirements)
@@ -519,6 +525,14 @@ int RunSession::run() {
     }
     session_.interrupted =
         (merges || runner_.signal() != 0) && run_count(session_) < session_.planned;
+    if (request_.budget && !request_.has_open_end && time_is_up() &&
+        plan_.handed_out() < plan_.size()) {
+        session_.requirements.push_back(
+            {RequirementKind::OfSeed, "wavetank", "", "all seeds are run", Requirement::State::Open,
+             fmt::format("--duration was over after {} of {} runs; to search from a seed on, write "
+                         "--seeds {}..",
+                         plan_.handed_out(), plan_.size(), request_.seeds[0])});
+    }
     if (request_.budget) session_.planned = plan_.handed_out();
     session_.extra_seeds = plan_.extra_seeds();
     complete(session_, all_marks());

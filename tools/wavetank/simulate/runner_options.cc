@@ -10,10 +10,13 @@
 
 #include "core/base/text.h"
 #include "reports/result.h"
-#include "scenarios/run/load_system.h"
+#include "scenarios/run/executable/executable_trial.h"
+#include "scenarios/run/executable/system_file.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/option_names.h"
+#include "tools/wavetank/simulate/executable_options.h"
+#include "tools/wavetank/simulate/inert_output.h"
 #include "tools/wavetank/simulate/progress_line.h"
 
 namespace wavetank {
@@ -41,19 +44,25 @@ Result<RunnerOptions> read_runner_options(const Program& program, const Argument
     return options;
 }
 
-// Nothing for our own core.
-Result<std::optional<SystemSetup>> read_system(const Program& program, const Arguments& arguments) {
-    if (!option::kSystem.in(arguments)) {
-        if (option::kUpgrade.in(arguments)) return Error{"--upgrade needs --system"};
-        return std::optional<SystemSetup>();
+Result<SystemSetup> read_system(const Program& program, const Arguments& arguments) {
+    if (auto both = exclusive(arguments, option::kSystem, option::kExec)) return *both;
+    const Result<Executable> executable = read_executable(arguments);
+    if (!executable.ok()) return executable.error();
+    if (!option::kSystem.in(arguments) && !option::kExec.in(arguments)) {
+        if (option::kUpgrade.in(arguments)) return Error{"--upgrade needs --system or --exec"};
+        return SystemSetup{.executable = executable.value()};
     }
-    if (!program.examples.empty())
-        return Error{"--system is only for the key-value store of `wavetank`"};
+    if (!program.examples.empty()) {
+        return Error{fmt::format("--{} is only for the key-value store of `wavetank`",
+                                 option::kExec.in(arguments) ? "exec" : "system")};
+    }
+    Duration timeout = kRunTimeout;
+    option::kTimeout.read(arguments, &timeout);
+    if (option::kExec.in(arguments))
+        return load_executable(executable.value(), option::kUpgrade.text(arguments), timeout);
     LibraryPaths paths{.library = option::kSystem.text(arguments)};
     if (option::kUpgrade.in(arguments)) paths.upgrade = option::kUpgrade.text(arguments);
-    const Result<SystemSetup> system = load_system(paths);
-    if (!system.ok()) return system.error();
-    return std::optional(system.value());
+    return load_system_file(paths, timeout);
 }
 
 // Returns the exit code.
@@ -74,13 +83,16 @@ int print_broken_contract(const Program& program, const Finding& broken) {
 
 Result<int> with_runner(const Program& program, const Arguments& arguments,
                         const CommandFunction& command, RunnerUse use) {
+    const InertOutput out(program.out);
+    const InertOutput err(program.err);
     const Result<RunnerOptions> options = read_runner_options(program, arguments, use);
     if (!options.ok()) return options.error();
-    const Result<std::optional<SystemSetup>> system = read_system(program, arguments);
+    const Result<SystemSetup> system = read_system(program, arguments);
     if (!system.ok()) return system.error();
     Runner runner(*program.engine, options.value());
-    if ((system.value() || !options.value().conformance) && !program.engine->system().real)
-        runner.use_system(system.value().value_or(SystemSetup()));
+    const bool is_given = !system.value().empty() || option::kRead.in(arguments);
+    if ((is_given || !options.value().conformance) && !program.engine->system().real)
+        runner.use_system(system.value());
     const std::optional<Finding> broken =
         use == RunnerUse::Judges ? runner.check_application() : std::nullopt;
     if (runner.signal() != 0) return kExitSignal + runner.signal();

@@ -1,6 +1,6 @@
 // The options that all commands with runs have in common, and the Runner that they make: --jobs,
-// --timeout, --check-determinism, and --system and --upgrade for the servers of a shared library
-// (core/system/wavetank_system.h).
+// --timeout, --check-determinism, and --system, --exec and --upgrade for the servers of a shared
+// library (core/system/wavetank_system.h) or an executable.
 #pragma once
 
 #include <functional>

@@ -10,6 +10,7 @@
 #include "reports/reproduction.h"
 #include "scenarios/reduce/shrink.h"
 #include "tools/wavetank/simulate/commands.h"
+#include "tools/wavetank/simulate/executable_options.h"
 #include "tools/wavetank/simulate/runner_options.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
@@ -118,6 +119,7 @@ precede the scenario, without --seed.
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::as_for_run(option::kSystem),
     row::as_for_run(option::kUpgrade),
+    row::like(kExecutableOptions),
     row::as_for_run(option::kNoConformance),
     row::as_for_run(option::kCheckDeterminism),
     row::as_for_run(option::kMatrix),

@@ -13,6 +13,7 @@ struct SystemTemplate {
     const char* language;                 // as in --language
     const char* rules;                    // of its Makefile; the first one builds libraft.so
     std::span<const TemplateFile> files;  // the first one is the Raft
+    bool is_executable = false;           // then `rules` also test it
 };
 std::span<const SystemTemplate> system_templates();
 

@@ -50,7 +50,7 @@ first_pass() {
     make -s libraft.so
     on_screen 0 run election.textproto --system ./libraft.so --seeds 1..100 -j1
     has_at_most 10
-    says 'line 10 +a leader within 5s +waited'
+    says 'line 10 +a leader +waited'
     says 'logs, commits, applied entries, equal states +export wavetank_entry, call wt_apply'
     says 'linearizability, waits, recovery +answer clients, write liveness'
 }

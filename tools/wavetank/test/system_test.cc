@@ -32,13 +32,11 @@ TEST_F(SystemTest, SeedsRepeat) {
     EXPECT_EQ(digest_in(again.out), digest_in(once.out));
 }
 
-// The same run as with the host's time and random numbers: only the calls differ.
+// With the real ones, the runs would not repeat, or no timer would fire.
 TEST_F(SystemTest, TimeAndChanceOfTheCLibraryAreSimulated) {
-    const std::string many = "run --swarm --seeds 1..20";
-    const Ended own = wavetank(many, WAVETANK_STUDENT);
-    const Ended with_libc = wavetank(many, WAVETANK_STUDENT_WITH_LIBC);
-    EXPECT_EQ(with_libc.code, 0) << with_libc.out;
-    EXPECT_EQ(digest_in(with_libc.out), digest_in(own.out));
+    const Ended ended =
+        wavetank("run --swarm --seeds 1..20 --check-determinism", WAVETANK_STUDENT_WITH_LIBC);
+    EXPECT_EQ(ended.code, 0) << ended.out;
 }
 
 TEST_F(SystemTest, TheLogDecidesIfTheSearchDoesNotFitItsBudget) {
@@ -110,7 +108,8 @@ TEST_F(SystemTest, CrashIsReportedByEveryCommand) {
     EXPECT_THAT(run_once.out, HasSubstr(crash));
     EXPECT_THAT(run_once.out,
                 ContainsRegex("crashes in the next event.*\n *server 2  (receives|its timer)"));
-    EXPECT_THAT(run_once.out, HasSubstr("gdb -batch -ex run -ex bt --args "));
+    EXPECT_THAT(run_once.out,
+                HasSubstr("gdb -ex 'handle SIGSYS nostop noprint' -batch -ex run -ex bt --args "));
     const Ended replayed = wavetank("replay 3 short.textproto --narrate 1..2 --server 2", library);
     EXPECT_EQ(replayed.code, 1);
     EXPECT_THAT(replayed.out, HasSubstr("server 2 after event "));

@@ -66,8 +66,8 @@ disks() {
     gives 0 needs_order "$idle IN_ORDER }" --seeds 1..100
     gives 1 needs_order "$idle TORN }" --seeds 1..100 --stop-on-failure
     student real '' 'fclose(fopen("vote", "w"))'
-    gives 0 real 'duration: "1s"'
-    gives 2 real "$crash" && says "writes the real file 'vote'"
+    gives 0 real "$crash"
+    [[ ! -e vote ]] || fail "a write has reached the real machine"
     student pauses 'int wavetank_traits(void) { return WT_SURVIVES_CRASHES; }'
     gives 2 pauses "$crash" && says 'line 1: a crash only pauses'
     gives 2 pauses 'duration: "2s" nemesis { crash: 1 }' && says 'line 1: nemesis: a crash only pauses'
@@ -110,6 +110,113 @@ deadlines() {
     echo 'story: "x" duration: "0s" clients { think { constant: "1s" } } step { when { operations_ok: 400 } }' >a.textproto
     ends 0 run a.textproto
     ends 1 run a.textproto --set 'step[1].within=60s'
+    local calm='story: "x" duration: "0s" clients { count: 0 } step { when { leader_exists: true }'
+    echo "$calm crash { target { all: true } restart_after: '3m' } } step { when { leader_exists: true } }" >a.textproto
+    ends 0 run a.textproto
+    ends 2 run a.textproto --set 'step[1].crash.restart_after=' && says 'no majority'
+    echo "$calm mark {} } step { when { new_leader: true } }" >a.textproto
+    ends 2 run a.textproto && says 'give this step a bound'
+}
+
+# A whole store is judged by what it shows, and gets only the operations that it declares.
+habits() {
+    local store=$top/scenarios/systems/test/single_store.c
+    # single NAME LOOK TRAITS
+    single() {
+        sed -e "s|core/system/wavetank_system.h|wavetank/system.h|; s|(void)server, (void)state;|$2|" \
+            -e "s|^    wt_host\\* host = server;|&if (operation->kind == WT_CAS \\&\\& $3) __builtin_trap();|" \
+            -e "\$ a int wavetank_traits(void) { return $3; }" "$store" | library "$1"
+    }
+    local role='state->term = 1; state->role = ((wt_host*)server)->id == 1 ? WT_LEADER : WT_FOLLOWER;'
+    single silent '' WT_NO_CAS
+    single roles "$role" 0
+    single behind "$role if (state->role) state->last = state->commit = state->applied = 1;" 0
+    gives 0 silent 'duration: "1s"'
+    gives 2 silent 'duration: "1s" clients { mix { put: 1 cas: 1 } }' && says 'does not support cas'
+    gives 64 silent 'step { when { leader_is: 1 } }' && says 'show their state'
+    gives 0 roles 'duration: "1s" step { when { leader_exists: true } pause { target { leader: true } resume_after: "9ms" } }'
+    gives 64 roles 'step { when { committed: 1 } }' && says 'show their indexes'
+    gives 1 behind 'duration: "1s"' && says 'did not become equal'
+    # Only the recovery reads what this store has forgotten.
+    gives 1 roles 'duration: "1s" step { at: "500ms" stop_clients {} } step { after: "99ms" crash { target { all: true } } }' &&
+        says linearizability
+    # The first answer comes after `duration`.
+    local late='duration: "1s" nemesis { pause: 1 interval { constant: "1ms" } duration { constant: "9s" } active_max: 1'
+    gives 0 roles "$late wait_for_answer: '5s' } clients { mix { put: 1 } } client_network { latency { constant: '1s' } }" --set clients.request_timeout=3s
+}
+
+# What a command or a file asks for is not dropped.
+requests() {
+    echo 'story: "x" duration: "1s"' >a.textproto
+    ends 0 run a.textproto --matrix --row 2 --print-scenario --set network.loss=3% && says 'loss: "3%"'
+    ends 0 run a.textproto --matrix --details --vary options.window_messages_max=2,3 && is_silent_on ' window '
+    ends 2 run a.textproto --seeds 1..1000000 --duration 1ms && says 'write --seeds 1\.\.$'
+    ends 0 run a.textproto --seeds 7.. --duration 1ms
+    ends 0 run --swarm --seed 3 --print-scenario && mv out drawn.textproto
+    ends 0 run drawn.textproto --seed 3
+    echo 'step { pause { target { servers: 1 may_be_nobody: true } resume_after: "900h" } }' >>drawn.textproto
+    ends 2 run drawn.textproto --seed 3 && says 'the recovery ended this fault'
+    ends 2 run a.textproto --set servers=1 --set nemesis.one_way=1 && says 'one_way'
+    ends 2 run a.textproto --set servers=1 --set network.loss=3% && says 'one server has no links'
+    ends 2 run a.textproto --set clients.count=0 --set clients.rate=9 && says 'no client for this load'
+    ends 1 run a.textproto --set 'measure.limit=write_latency.median < 1us' --set measure.seeds=1
+    ends 1 replay a.textproto --seed 1 --set 'measure.limit=write_latency.median < 1us' --set measure.seeds=1
+    student good
+    gives 2 good 'duration: "1s" options { window_messages_max: 1 }' && says 'not support window_messages_max'
+    gives 2 good 'duration: "1s" clients { watches: "9%" }' && says 'not support watches'
+    mkdir files && echo 'story: "x" duration: "1s"' >files/b.textproto
+    ends 2 run files --system ./good.so --set options.follower_reads=true && says 'not support follower_reads'
+    ends 2 run files --system ./good.so --vary past_entries=0,100
+    ends 2 run files --set 'clients.mix={ put: 1000000 cas: 1 }' --set liveness.owed=false && says 'no cas was answered'
+    ends 0 run files/b.textproto --system ./good.so --matrix --print-scenario --row 2 && is_silent_on snapshot_piece
+    ends 2 run files/b.textproto --set 'step[+]={ stop_nemesis {} }' && says 'has no nemesis'
+    student loud '' 'fputs("bad:\n  ::error::a\n##[error]b\n##vso[task]c\n", stderr); abort()'
+    gives 1 loud '' && says '\| ::error::a' && is_silent_on '^\s*::|##(vso)?\['
+    student logs '' 'fputs("ERROR: a peer is late\nthe log has a gap\n", stderr); abort()'
+    gives 1 logs '' && says 'crash: the log has a gap'
+}
+
+# Each option of `run` changes what the command prints or writes. A new one needs a case here.
+options() {
+    student good
+    student other
+    mkdir files parts
+    echo 'story: "x" duration: "1s"' >files/a.textproto
+    echo 'story: "x" duration: "1s" disk { storage: SQLITE } nemesis { crash_at_writes: 1 }' >files/b.textproto
+    echo 'story: "x" step { expect { voters: 9 } } step { expect { voters: 8 } }' >bad.textproto
+    echo 'story: "x" nemesis { crash_several: 1 interval { constant: "9ms" } } duration: "60s"' >dense.textproto
+    echo 'story: "x" executable { command: "./none" read: "/var" }' >reads.textproto
+    ends 0 run files --json parts/1.json
+    local -A cases=(
+        [--system]='files|./good.so' [--seed]='files|2' [--seeds]='files|1..2' [--filter]='files|b'
+        [--exclude]='files|b' [--duration]='files --seeds 7..|1ms' [--details]='files|' [--quiet]='files|'
+        [--stop-on-failure]='bad.textproto --seeds 1..9|' [--out]='bad.textproto|made' [--junit]='files|made'
+        [--html]='files|made' [--json]='files|made' [--digests]='files|made' [--trace]='files/a.textproto|made'
+        [--known-failure]='bad.textproto|timeline:voters' [--strict-known]='files --known-failure timeline:voters|'
+        [--end-at-known]='bad.textproto --known-failure timeline:9|' [--strict-notes]='dense.textproto|'
+        [--strict-skipped]='files --system ./good.so|' [--set]='files|servers=5' [--vary]='files|servers=3,5'
+        [--matrix]='files/a.textproto|' [--row]='files/a.textproto --matrix|2' [--print-scenario]='files/a.textproto|'
+        [--real]='files/b.textproto|' [--hosts]='files|a' [--dir]='files|a' [--no-conformance]='files|'
+        [--upgrade]='files --system ./good.so|./other.so' [--check-determinism]='files --details|'
+        [--jobs]='files|0' [--timeout]='dense.textproto --set duration=99h --set events_max=999999|1ms'
+        [--shard]='files --seeds 1..4|1/2' [--merge]='files --seeds 1..2|parts' [--coverage]='files|'
+        [--exec]='files|./none' [--client]='files --exec ./none|wrong' [--client-exec]='files|./none'
+        [--http]='files --exec ./none|wrong' [--status]='files --exec ./none|wrong' [--read]='reads.textproto|/var'
+        [--keep]='bad.textproto --seeds 1..3 --out made|1' [--junit-flavor]='files --junit made|gitlab')
+    outcome() {
+        rm -rf made
+        "$program" run "$@" 2>&1 | sed -E 's/[0-9.]+ m?s\b//g' || true
+        find made -type f -printf '%p\n' -exec grep -c file= {} \; 2>/dev/null | sort || true
+    }
+    local option all
+    ends 0 run --help=all
+    mapfile -t all < <(grep -oE '^  (-., )?--[a-z-]+' out | grep -oE -- '--[a-z-]+')
+    for option in "${all[@]}"; do
+        [[ -v cases[$option] ]] || fail "$option has no case"
+        # shellcheck disable=SC2086
+        [[ $(outcome ${cases[$option]%|*}) != "$(outcome ${cases[$option]%|*} $option ${cases[$option]#*|})" ]] ||
+            fail "$option changes nothing"
+    done
 }
 
 "$part"

@@ -16,7 +16,7 @@ type memory struct {
 	failed  map[uint64]uint64 // the last record that had begun when this one failed
 }
 
-var memories = map[int]*memory{}
+var memories = map[int]*memory{} //wavetank:shared
 
 type server struct{}
 

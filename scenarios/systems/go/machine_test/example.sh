@@ -11,14 +11,6 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 
 ends 0 new system --language go mine && says test-sockets
-cat >mine/sockets/judge.go <<'END'
-package main
-
-import "os"
-import "wavetank"
-
-func init() { wavetank.JudgeDuringSyncs = os.Getenv("JUDGE") != "" }
-END
 make -s -C mine libsockets.so BUILD_GO="$kit/build.sh"
 make -s -C mine test-swarm LIBRARY=libsockets.so OPTIONS="--seeds 1..$2 --jobs 1"
 [[ ! -e mine/libraft.so ]] || fail "another library was tested"
@@ -60,7 +52,6 @@ step { repeat { times: 3
 duration: "10s"
 END
 ends 0 run habits.textproto --system mine/libsockets.so --seeds 1..4 --jobs 1
-JUDGE=yes ends 1 run habits.textproto --system mine/libsockets.so --seeds 1..4 --jobs 1
 echo 'story: "Hold-ups begin late." hold_ups { places: "100%" after_first_write: true } duration: "2s"' >held.textproto
 ends 0 run held.textproto --system mine/libsockets.so --seed 1 --strict-notes
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 	"time"
+	_ "unsafe" // for go:linkname
 	"wavetank"
 )
 
@@ -20,7 +21,15 @@ const sequences, callsOfSequence = 20, 400
 var realResults [sequences][]string
 
 // Runs before any server, so on the machine's disk.
+//
+//go:linkname virtualCall syscall.virtualCall
+var virtualCall func(number uintptr, args [6]uintptr, low, high uintptr) (result int, isDone bool)
+
+// Without its hook, the kit lets the calls reach the real machine.
 func recordRealFiles() {
+	hook := virtualCall
+	virtualCall = nil
+	defer func() { virtualCall = hook }()
 	for seed := range realResults {
 		folder := get(os.MkdirTemp("", "real"))
 		realResults[seed] = results(folder, int64(seed))
@@ -162,7 +171,7 @@ type promises struct {
 	appended            int // bytes, with O_SYNC
 }
 
-var promised promises
+var promised promises //wavetank:shared
 
 func writeAndSync(name string, data []byte) {
 	file := get(os.Create(name))

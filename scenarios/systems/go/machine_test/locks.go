@@ -6,7 +6,7 @@ import (
 	"wavetank"
 )
 
-var first sync.Once
+var first sync.Once //wavetank:shared
 
 // Loops that wait without sleeping.
 func testPolling(host *wavetank.Host) {

@@ -27,14 +27,16 @@ var cases = map[string]func(host *wavetank.Host){
 	"mapping": testMapping, "holes": testHoles, "file_locks": testFileLocks, "questions": testQuestions,
 	"options": testOptions, "entry": func(*wavetank.Host) {}, "entry_writes": func(*wavetank.Host) {},
 	"wall": testWall, "refused": testRefused, "written_mapping": testWrittenMapping, "old_mapping": testOldMapping, "names": testNames,
-	"slow_start": func(*wavetank.Host) { time.Sleep(time.Second); expect(promised.lives > 3, promised) },
+	"clock": testClock, "steps": testSteps, "broken_pipe": testBrokenPipe, "keepalive": testKeepalive, "variables": testVariables,
+	"start_waits": func(*wavetank.Host) {}, "init_listens": func(*wavetank.Host) {}, "stalls": func(*wavetank.Host) { deadlock() },
+	"init_writes": func(*wavetank.Host) { must(os.WriteFile("made/by/init/file", nil, 0o644)) },
+	"symlink":     func(*wavetank.Host) { must(os.Symlink("a", "b")); expect(get(os.Readlink("b")) == "a") },
+	"slow_start":  func(*wavetank.Host) { time.Sleep(time.Second); expect(promised.lives > 3, promised) },
 
-	"udp":     func(*wavetank.Host) { _, _ = net.Dial("udp", "127.0.0.1:9") },
+	"udp":     func(*wavetank.Host) { _, _ = get(net.Dial("udp", "server2:9")).Write([]byte{1}) },
 	"name":    func(*wavetank.Host) { _, _ = net.Dial("tcp", "nobody.invalid:9") },
 	"program": func(*wavetank.Host) { _ = exec.Command("/usr/bin/true").Run() },
 	"times":   func(*wavetank.Host) { _ = syscall.Utimes("out", make([]syscall.Timeval, 2)) },
-	"parent":  func(*wavetank.Host) { _, _ = os.ReadFile("/usr/../missing") },
-	"symlink": func(*wavetank.Host) { _ = os.Symlink("a", "b") },
 	// Linux has no such signal, mode or user. So these change nothing, even if the kit passes them on.
 	"signal":   func(*wavetank.Host) { _ = get(os.FindProcess(os.Getpid())).Signal(syscall.Signal(999)) },
 	"raw":      func(*wavetank.Host) { _, _, _ = unix.RawSyscall6(unix.SYS_UNSHARE, 1, 0, 0, 0, 0, 0) },
@@ -62,13 +64,9 @@ var cases = map[string]func(host *wavetank.Host){
 		}
 		_ = sharedFile.Sync()
 	},
-
-	// These run without OwnSocketsAndFiles.
-	"real_file":   func(*wavetank.Host) { must(os.WriteFile("real", nil, 0o644)) },
-	"real_socket": func(*wavetank.Host) { must(get(net.Listen("tcp", "127.0.0.1:0")).Close()); deadlock() },
 }
 
-var sharedFile *os.File
+var sharedFile *os.File //wavetank:shared
 
 // What the function main of a server does.
 func testHabits(host *wavetank.Host) {
@@ -81,7 +79,7 @@ func testHabits(host *wavetank.Host) {
 	expect(len(get(os.ReadFile("/data/log"))) == 0 && get(filepath.Abs("log")) == "/data/log")
 }
 
-var looksOnce sync.Once
+var looksOnce sync.Once //wavetank:shared
 
 // The turns of the servers' starts have the same instant. Only the first run of a process has the first look.
 func testWall(host *wavetank.Host) {
@@ -132,8 +130,10 @@ func deadlock() {
 }
 
 type server struct {
-	state wavetank.State
-	last  uint64
+	state    wavetank.State
+	last     uint64
+	host     *wavetank.Host
+	requests uint64
 }
 
 func init() {
@@ -144,16 +144,28 @@ func init() {
 	if name == "real_log" {
 		sharedFile = get(os.Create("real_log"))
 	}
-	wavetank.OwnSocketsAndFiles = name != "real_file" && name != "real_socket"
+	if name == "init_writes" {
+		changeFilesAtInit()
+	}
+	if name == "init_listens" {
+		get(net.Listen("tcp", "127.0.0.1:0"))
+	}
+	wavetank.OwnSocketsAndFiles = name == "conn" // it has no effect
 	if os.Getenv("EXT4") != "" {
 		wavetank.ExactFolderSyncs = false
 	}
 	wavetank.BeginRun = func() { promised = promises{} }
 	wavetank.Start = func(host *wavetank.Host) wavetank.Server {
-		s := &server{}
+		s := &server{host: host}
 		if strings.HasPrefix(name, "entry") {
 			must(os.WriteFile("log", []byte("entry"), 0o644))
 			s.last = 1
+		}
+		if name == "start_waits" {
+			time.Sleep(time.Second)
+		}
+		if name == "start_waits" || strings.HasPrefix(name, "error") && promised.lives == 0 { // the trial run sees this
+			writeAndSync("first", nil)
 		}
 		if name == "slow_start" && host.ID == 2 {
 			startSlowly()
@@ -169,9 +181,14 @@ func init() {
 
 func main() {}
 
-func (s *server) Receive(int, []byte)          {}
-func (s *server) Request(uint64, []byte, bool) {}
-func (s *server) Look() wavetank.State         { return s.state }
+func (s *server) Receive(int, []byte)  {}
+func (s *server) Look() wavetank.State { return s.state }
+
+// Answers end Wavetank's trial run early.
+func (s *server) Request(request uint64, command []byte, _ bool) {
+	s.requests++
+	s.host.Reply(request, s.host.Apply(s.requests, command))
+}
 
 func (s *server) Entry(uint64) (uint64, []byte) {
 	if os.Getenv("CASE") == "entry_writes" {

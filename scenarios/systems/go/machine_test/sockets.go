@@ -126,7 +126,9 @@ func testReset(host *wavetank.Host) {
 	expect(errors.Is(err, context.DeadlineExceeded) || os.IsTimeout(err), "a server that is down answers:", err)
 	_, err = c.Read(one)
 	expectError(err, syscall.ECONNRESET)
-	expect(time.Since(begin) >= 20*time.Second && time.Since(begin) < 25*time.Second, "the reset comes after", time.Since(begin))
+	// Package net sends a keepalive each 15 s, and the network may lose one.
+	waited := time.Since(begin).Round(3 * time.Second)
+	expect(waited >= 30*time.Second && waited%(15*time.Second) == 0, "the reset comes after", waited)
 	get(get(net.Dial("tcp", "server2:7000")).Read(one))
 }
 

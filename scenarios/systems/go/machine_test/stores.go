@@ -109,7 +109,7 @@ func testWrittenMapping(*wavetank.Host) {
 	time.Sleep(2 * time.Second)
 }
 
-var oldMapping []byte
+var oldMapping []byte //wavetank:shared
 
 // Server 2 crashes after 1 s. It then unmaps what it had mapped before, as a finalizer would.
 func testOldMapping(host *wavetank.Host) {

@@ -17,8 +17,6 @@ var versionsOfAdded = map[string]versions{
 	"runtime/virtual_since22.go":              since(22),
 	"runtime/virtual_timers22.go":             only(22),
 	"runtime/virtual_timers23.go":             since(23),
-	"runtime/virtual_program_go19.go":         only(19),
-	"runtime/virtual_program_since22.go":      since(22),
 	"sync/virtual_state.go":                   until(23),
 	"os/virtual_rand.go":                      only(19),
 	"math/rand/virtual_go19.go":               only(19),
@@ -27,15 +25,12 @@ var versionsOfAdded = map[string]versions{
 	"crypto/internal/sysrand/virtual_read.go": since(24),
 }
 
-func addedFiles(minor int, isProgram bool) map[string][]byte {
-	files, ofOtherKind := map[string][]byte{}, "virtual_program"
-	if isProgram {
-		ofOtherKind = "virtual_library"
-	}
+func addedFiles(minor int) map[string][]byte {
+	files := map[string][]byte{}
 	check(fs.WalkDir(added, "added", func(path string, entry fs.DirEntry, err error) error {
 		name := strings.TrimSuffix(strings.TrimPrefix(path, "added/"), ".in")
 		wanted, isLimited := versionsOfAdded[name]
-		isWanted := (!isLimited || wanted.have(minor)) && !strings.Contains(name, ofOtherKind)
+		isWanted := !isLimited || wanted.have(minor)
 		if err == nil && isWanted && !entry.IsDir() {
 			files[name], err = added.ReadFile(path)
 		}

@@ -20,9 +20,7 @@ func begin(function string, statements string) edit {
 	return edit{`(\nfunc ` + function + `\(.*\{)\n`, "$1 " + statements + "\n"}
 }
 
-var changes = join(randomNumbers, scheduler, signalsAndMemory, servers, races, machine, speed)
-
-var changesForProgram = []change{in("runtime/proc.go", only(19), edit{`\bprocs := ncpu`, "procs := int32(1)"})}
+var changes = join(randomNumbers, scheduler, signalsAndMemory, servers, clock, races, waits, machine, speed)
 
 func join(lists ...[]change) (joined []change) {
 	for _, list := range lists {
@@ -134,7 +132,8 @@ var signalsAndMemory = []change{
 var servers = []change{
 	in("runtime/proc.go", all, begin("ready", "if virtualIsDead(gp.labels) { return }")),
 	// After Host.Stop, goroutines that were ready still run until they wait.
-	in("runtime/panic.go", all, begin("gopanic", "if virtualIsDead(getg().labels) { block() }")),
+	in("runtime/panic.go", all, begin("gopanic", "if virtualIsDead(getg().labels) { block() }"),
+		edit{`\tpreprintpanics\(`, "\tif virtualOnPanic != nil { virtualOnPanic(e) }; preprintpanics("}),
 	// pprof.Do would replace the server by its labels.
 	in("runtime/proflabel.go", all, begin("runtime_setProfLabel", "return"), begin("runtime_getProfLabel", "return nil")),
 	in("runtime/time.go", until(22), begin("startTimer", "virtualNoteTicker(t)")),
@@ -150,11 +149,29 @@ var servers = []change{
 		"if (f == Stdout || f == Stderr) && virtualPrint != nil && virtualPrint(b) { return len(b), nil }")),
 }
 
+var clock = []change{
+	in("time/time.go", all, begin("(?:Now|Since|Until)", "virtualLook()")),
+	in("sync/once.go", all, begin(`\(o \*Once\) doSlow`, "if virtualOnOnce != nil { defer virtualOnOnce(o)() }")),
+}
+
+// Where a goroutine waits. The change of select is with the next ones.
+const beforeSelect = "if block && virtualSeesWaits() { virtualBeforeWait(nsends + nrecvs) }"
+
+var waits = []change{
+	in("runtime/runtime2.go", all, edit{`\n\tgcAssistBytes int64`, "$0; virtualRoutine unsafe.Pointer"}),
+	in("runtime/proc.go", all, begin("goexit1", "virtualEndRoutine()")),
+	in("runtime/chan.go", all, begin("chanrecv[12]", "if virtualSeesWaits() { virtualBeforeWait(1) }"),
+		edit{`\tchansend\(c, elem, true,`, "\tif virtualSeesWaits() { virtualBeforeWait(0) };$0"}),
+	in("runtime/time.go", all, begin("timeSleep", "virtualBeforeWait(1)")),
+	in("runtime/sema.go", all, begin("notifyListWait", "virtualBeforeWait(1)")),
+	in("sync/waitgroup.go", all, begin(`\(wg \*WaitGroup\) Wait`, "virtualBeforeWait(0)")),
+}
+
 // The places at which a goroutine may be held up. Those at a mutex are with the other changes of package sync.
 const beforeSend = "virtualHoldsUp() { virtualBefore(nil, virtualCallers()) }"
 
 var races = []change{
 	in("runtime/chan.go", all, begin("(?:chansend1|selectnbsend)", "if "+beforeSend)),
-	in("runtime/select.go", all, begin("selectgo", "if nsends > 0 && "+beforeSend)),
+	in("runtime/select.go", all, begin("selectgo", "if nsends > 0 && "+beforeSend+"; "+beforeSelect)),
 	in("runtime/proc.go", all, begin("newproc", "if virtualHoldsUp() { fn = virtualStart(fn, virtualCallers()) }")),
 }

@@ -40,7 +40,7 @@ var machine = []change{
 			"//go:linkname virtualEnter\n//go:nosplit\nfunc virtualEnter() {$2"}),
 	in("runtime/cgocall.go", all, edit{`\tentersyscall\(\)`, "\tvirtualEnter()"}),
 	in("syscall/syscall_linux.go", all, edit{` runtime\.entersyscall\n`, " runtime.virtualEnter\n"}),
-	in("syscall/env_unix.go", all, begin("Getenv", `if virtualHides(key) { return "", false }`)),
+	in("syscall/syscall_linux_amd64.go", all, edit{`:= gettimeofday\(`, ":= virtualTimeOfDay("}),
 	in("internal/poll/fd_poll_runtime.go", all,
 		unlessPolled("Open", "uintptr(fd.Sysfd), 0, 0", "(uintptr, int)", "uintptr(fd.Sysfd), r"),
 		unlessPolled("Reset", "pd.runtimeCtx, mode, 0", "int", "r"),
@@ -63,7 +63,7 @@ var machine = []change{
 	in("net/http/transport.go", all,
 		begin(`\(t \*Transport\) (?:roundTrip|CloseIdleConnections|CancelRequest)`, "t = t.virtualOwn()")),
 	// The log stays in the trace, and no signal comes.
-	in("log/log.go", all, begin("SetOutput", "if virtualIsSimulated() { return }")),
+	in("log/log.go", all, begin("SetOutput", "if virtualIsSimulated() && w != io.Discard { return }")),
 	in("os/signal/signal.go", all, begin("(?:Notify|Ignore|Reset)", "if virtualIsSimulated() { return }")),
 }
 

@@ -1,7 +1,7 @@
 // Makes changed copies of a few files of the installed Go runtime, and a list of them for
 // `go build -overlay`. With these changes, goroutines, select and maps repeat from run to run:
 //
-//   - The clock is a variable, which package wavetank sets.
+//   - The clock is a variable, which package wavetank sets. Each look advances it.
 //   - select and the order of maps take their random numbers from another variable.
 //   - No thread interrupts goroutines. A goroutine runs until it waits.
 //   - A goroutine knows the server that it belongs to. When this server has crashed, it never goes on.
@@ -10,10 +10,7 @@
 //
 // changes.go has the changes for each version of Go, and added/ the new files. ../prepare.sh lists the versions.
 //
-// With "program", a program of its own is built, which runs as a node of Maelstrom (maelstrom/adapter.cc):
-// whenever all its goroutines wait, it tells until when, and stands still until it may go on.
-//
-// Usage: overlay FOLDER [program]
+// Usage: overlay FOLDER
 package main
 
 import (
@@ -46,8 +43,8 @@ func check(err error) {
 }
 
 // The new texts of the files below `source`, by their names.
-func changedFiles(source string, minor int, isProgram bool) map[string][]byte {
-	files := addedFiles(minor, isProgram)
+func changedFiles(source string, minor int) map[string][]byte {
+	files := addedFiles(minor)
 	for _, c := range changes {
 		if !c.have(minor) {
 			continue
@@ -75,21 +72,17 @@ func changedFiles(source string, minor int, isProgram bool) map[string][]byte {
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) < 2 {
-		log.Fatal("usage: overlay FOLDER [program]")
+		log.Fatal("usage: overlay FOLDER")
 	}
 	folder, err := filepath.Abs(os.Args[1])
 	check(err)
 	check(os.MkdirAll(folder, 0o755))
-	isProgram := len(os.Args) > 2
-	if isProgram {
-		changes = append(changes, changesForProgram...)
-	}
 	var minor int
 	_, err = fmt.Sscanf(runtime.Version(), "go1.%d", &minor)
 	check(err)
 	source := filepath.Join(runtime.GOROOT(), "src")
 	replace := map[string]string{}
-	for name, text := range changedFiles(source, minor, isProgram) {
+	for name, text := range changedFiles(source, minor) {
 		changed := filepath.Join(folder, strings.ReplaceAll(name, "/", "_"))
 		// Go's cache would otherwise keep the paths of the same Go in another folder, and results would take these
 		// files for the library's.

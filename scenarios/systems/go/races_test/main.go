@@ -51,7 +51,7 @@ func (wrongEntry) Entry(int) (uint64, []byte)            { return 0, nil }
 func (*wrongOrder) Order(uint64, wavetank.Order, int)    {}
 func (ownEntry) Entry(int) (entry []byte, missing error) { return nil, nil }
 
-var lockedCache = list.New()
+var lockedCache = list.New() //wavetank:shared
 
 func fillLockedCache() {
 	for mutex := new(sync.Mutex); lockedCache.Len() < 50; time.Sleep(time.Millisecond) {
@@ -114,7 +114,7 @@ func (s *server) watch(name string, deed func()) {
 	}()
 }
 
-var cache = map[string]int{"": 0}
+var cache = map[string]int{"": 0} //wavetank:shared
 
 // Like many libraries, this walks over a map only in the first run of a process.
 func fillCache(name string) {
@@ -127,9 +127,10 @@ func fillCache(name string) {
 	}
 }
 
+// The two looks at the clock take some nanoseconds themselves.
 func (s *server) measure(name string, deed func()) {
 	begin := time.Now()
-	if deed(); time.Since(begin) > 0 && !s.seen[name] {
+	if deed(); time.Since(begin) >= time.Microsecond && !s.seen[name] {
 		s.seen[name] = true
 		fmt.Printf("delayed: %s.\n", name)
 	}

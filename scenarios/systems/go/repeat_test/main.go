@@ -42,6 +42,7 @@ func (server) Receive(int, []byte)          {}
 func (server) Request(uint64, []byte, bool) {}
 func (server) Look() wavetank.State         { return wavetank.State{} }
 
+//wavetank:shared
 var (
 	running = map[int]server{}
 	garbage []byte // so much that it is collected in each run
@@ -155,8 +156,9 @@ func together(count int, job func(number int)) string {
 	return fmt.Sprint(order)
 }
 
-// Many timers end at the same time.
+// Many timers end at the same time. None is early, or later than the timer slack of Linux allows.
 func race() string {
+	const slack, timeOfCalls = 50 * time.Microsecond, 5 * time.Microsecond // other servers call their host meanwhile
 	return together(12, func(number int) {
 		wait := time.Duration(1+rand.Intn(3)) * 100 * time.Microsecond
 		began := time.Now()
@@ -169,7 +171,7 @@ func race() string {
 		case <-ticker.C:
 		case <-called:
 		}
-		if waited := time.Since(began); waited != wait {
+		if waited := time.Since(began); waited < wait || waited > wait+slack+timeOfCalls {
 			panic(fmt.Sprintf("a timer of %v has ended after %v", wait, waited))
 		}
 	})

@@ -10,8 +10,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$kit"
 export GO111MODULE=off GOFLAGS=-trimpath=false
 go build -o "$work/sizes" ./sizes_test
-# The overlay for a program contains that for a library.
-go run ./overlay "$work" program
+go run ./overlay "$work"
 cd "$work"
 echo '{}' >plain.json
 for name in plain overlay; do

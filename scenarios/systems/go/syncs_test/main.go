@@ -1,4 +1,4 @@
-// Goroutines that sync with a mutex, or just beside it. It is no Raft. The variable HABIT chooses what they do.
+// Goroutines that sync with a mutex, just beside it, or without one. It is no Raft. The variable HABIT chooses what they do.
 package main
 
 import (
@@ -9,14 +9,15 @@ import (
 )
 
 type server struct {
-	host  *wavetank.Host
-	mutex sync.Mutex
-	disk  sync.Mutex
-	peer  sync.Mutex
-	kept  sync.Mutex // for ever, as that of an idle connection
-	state wavetank.State
-	terms []uint64 // of the entries
-	asked chan chan wavetank.State
+	host     *wavetank.Host
+	mutex    sync.Mutex
+	disk     sync.Mutex
+	peer     sync.Mutex
+	kept     sync.Mutex // for ever, as that of an idle connection
+	state    wavetank.State
+	terms    []uint64 // of the entries
+	requests uint64
+	asked    chan chan wavetank.State
 }
 
 var habit = os.Getenv("HABIT")
@@ -34,8 +35,11 @@ func init() {
 		}()
 		for i := 0; i == 0 || i < 3 && os.Getenv("CONTENDED") != ""; i++ {
 			go func() {
-				for time.Sleep(time.Millisecond); habit == "unlocks"; {
+				for time.Sleep(time.Millisecond); habit == "unlocks"; time.Sleep(time.Millisecond) {
 					s.syncUnlocked()
+				}
+				if os.Getenv("OWNER") != "" {
+					s.own()
 				}
 				for habit != "rests" {
 					s.appendEntry()
@@ -56,7 +60,32 @@ func (s *server) syncUnlocked() {
 	s.mutex.Lock()
 }
 
+// One goroutine owns the state. It always finds its next job at once, unless OWNER is "idles".
+// Its loop is deeper in its stack than its first wait.
+//
+//go:noinline
+func (s *server) own() {
+	jobs := make(chan bool)
+	if os.Getenv("OWNER") == "idles" {
+		for range time.Tick(20 * time.Millisecond) {
+			s.change()
+		}
+	}
+	close(jobs)
+	for {
+		<-jobs
+		s.change()
+	}
+}
+
 func (s *server) store() {
+	if length, err := time.ParseDuration(os.Getenv("WRITER")); err == nil { // a timer or a call, and no sync
+		if s.state.Last == 10 {
+			length *= 100 // several election timeouts
+		}
+		time.Sleep(length)
+		return
+	}
 	if os.Getenv("WRITER") == "locks" {
 		s.disk.Lock()
 		defer s.disk.Unlock()
@@ -72,6 +101,14 @@ func (s *server) store() {
 func (s *server) appendEntry() {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
+	s.change()
+}
+
+//go:noinline
+func (s *server) change() {
+	if s.state.Last == 300 { // in Wavetank's trial run, syncs take no time
+		select {}
+	}
 	if os.Getenv("EARLY") != "" {
 		time.Sleep(time.Millisecond)
 	}
@@ -84,9 +121,14 @@ func (s *server) appendEntry() {
 		<-stored
 	}
 	s.terms = append(s.terms, 1)
-	if s.state.Role = wavetank.Follower; habit == "leads" && s.state.Last == 20 { // until the end of the next change
+	if s.state.Role = wavetank.Follower; habit == "leads" && s.isLeading() {
 		s.state.Role = wavetank.Leader
 	}
+}
+
+// For one state. Of an owner without a pause, Wavetank sees every second one.
+func (s *server) isLeading() bool {
+	return s.state.Last == 20 || s.state.Last == 21 && os.Getenv("OWNER") != ""
 }
 
 func (s *server) answer() {
@@ -110,10 +152,19 @@ func (s *server) call() {
 }
 
 func (s *server) Look() wavetank.State {
-	switch habit {
-	case "look_locks":
+	if os.Getenv("LOCKS") != "" {
 		s.mutex.Lock()
 		defer s.mutex.Unlock()
+	}
+	switch habit {
+	case "look_reads_log":
+		if s.state.Last > 0 {
+			s.state.Term = s.terms[s.state.Last-1]
+		}
+	case "look_panics":
+		panic("on purpose")
+	case "look_waits":
+		<-make(chan int)
 	case "look_asks":
 		answer := make(chan wavetank.State)
 		s.asked <- answer
@@ -129,5 +180,10 @@ func (s *server) Entry(index uint64) (uint64, []byte) {
 	return s.terms[index-1], nil
 }
 
-func (s *server) Receive(int, []byte)          {}
-func (s *server) Request(uint64, []byte, bool) {}
+func (s *server) Receive(int, []byte) {}
+
+// Answers end Wavetank's trial run early.
+func (s *server) Request(request uint64, command []byte, _ bool) {
+	s.requests++
+	s.host.Reply(request, s.host.Apply(s.requests, command))
+}

@@ -21,10 +21,26 @@ for WRITER in yes locks groups ''; do # another goroutine syncs for the one that
     for CONTENDED in '' yes; do
         export WRITER CONTENDED
         gives appends 0
-        JUDGE=yes gives appends 1 && says 'index out of range'
+        JUDGE=yes gives appends 2 && says "adapter's Entry has panicked in Entry .main.go"
         gives leads 1 && says 'election safety' # each whole state is still judged
     done
 done
+
+# The state belongs to one goroutine, or its mutex is held over a timer or a call.
+sed 's/"500ms"/"800ms"/' calm.textproto >long.textproto
+sed '/^disk/d' long.textproto >without_syncs.textproto
+for WRITER in '' yes groups 3ms; do
+    if [[ $WRITER == 3ms ]]; then scenario=without_syncs; else scenario=long; fi
+    for OWNER in idles busy; do
+        OWNER=$OWNER CONTENDED='' gives appends 0 "$scenario"
+        OWNER=$OWNER CONTENDED='' gives leads 1 "$scenario" && says 'election safety'
+    done
+done
+for CONTENDED in '' yes; do
+    WRITER=3ms gives appends 0 without_syncs
+    WRITER=3ms gives leads 1 without_syncs && says 'election safety'
+done
+WRITER=''
 
 # A group commit is also recognized if its first wait changes nothing, or its first sync is slow.
 EARLY=yes WRITER=groups gives appends 0
@@ -41,11 +57,15 @@ CALL=3ms NO_CONNECTION=yes WRITER=groups gives appends 0 && says 'did not check 
 NO_CONNECTION=yes WRITER=groups gives appends 0 && is_silent_on 'kept a mutex'
 
 # It also stops hiding a state that no longer changes, even if nothing else wakes the server.
-{ cat calm.textproto && echo 'step { at: "400ms" expect { metric: TERM min: 1 } }'; } >shown.textproto
+{ sed '/^disk/d' calm.textproto && echo 'step { at: "400ms" expect { metric: TERM min: 1 } }'; } >shown.textproto
 gives rests 0 shown
 
 gives look_asks 0
-gives look_locks 2 && says "adapter's Look must not block" && says 'main.go:[0-9]+'
+LOCKS=yes gives appends 0
+LOCKS=yes gives leads 1 && says 'election safety'
+gives look_reads_log 0
+gives look_panics 2 && says "adapter's Look has panicked in Look .main.go"
+gives look_waits 2 && says "adapter's Look must not block" && says 'main.go:[0-9]+'
 gives entry_waits 2 && says "adapter's Entry must not block" && says 'main.go:[0-9]+'
 
 { cat calm.textproto && echo 'step { at: "102ms" fail_disk { target { servers: 1 } sync: true } }'; } >failing.textproto

@@ -48,6 +48,8 @@ plant_in_cpp() {
     change storage.hpp 'sync_and_close(file);' 'if (bug("renamed_before_sync")) close(file); else sync_and_close(file);'
     change storage.hpp 'must(fdatasync(log_file_));' 'if (!bug("log_not_synced")) must(fdatasync(log_file_));'
     change storage.hpp 'must(ftruncate(' 'if (!bug("torn_end_stays")) must(ftruncate('
+    change adapter.cpp 'return &server;' \
+        'if (raft::bug("late_return_is_no_bug")) std::this_thread::sleep_for(std::chrono::milliseconds(200)); return &server;'
     change transport.hpp 'input.append(part, size);' '(bug("short_read") ? input.erase() : input).append(part, size);'
     change transport.hpp 'if (link_->socket.is_open())' \
         'if (link_->socket.is_open() || (bug("no_reconnect") && !link_->output.empty()))'
@@ -70,6 +72,8 @@ ends 0 replay --swarm --system "my raft/libsockets.so" --seed 1 --narrate && say
 "plant_in_$2"
 build
 BUG=none runs 0 "$here/large_entries.textproto" "$here/restarts.textproto" --seeds 1..2
+# The server answers its peers before wavetank_create has returned.
+[[ $2 == rust ]] || BUG=late_return_is_no_bug runs 0 --swarm --seeds 1..30
 is_caught folder_not_synced 'safety: ' --swarm
 is_caught renamed_before_sync 'must not crash' --swarm
 is_caught log_not_synced 'safety: ' --swarm

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A node that writes a text where the protocol has a number, which adapter.cc must refuse."""
+"""A node that writes a text where the protocol has a number, which Wavetank must refuse."""
 import json
 import sys
 

@@ -4,6 +4,7 @@ package main
 import (
 	"bytes"
 	"encoding/gob"
+	"fmt"
 	"reflect"
 	"time"
 	"wavetank"
@@ -206,6 +207,11 @@ func (s *server) Watch() {
 		return
 	}
 	<-s.made
+	defer func() { // the tester would crash here, too
+		if problem := recover(); problem != nil {
+			s.host.Fail(fmt.Sprint("panics in GetState: ", problem))
+		}
+	}()
 	term, leads := s.checks.Watch(s.raft.GetState)
 	s.state.Term, s.state.Role = uint64(term), wavetank.Follower
 	if leads {

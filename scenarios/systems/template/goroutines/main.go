@@ -30,7 +30,7 @@ type server struct {
 }
 
 func init() {
-	wavetank.HoldUpPackages = []string{"main"} // where the swarm may delay goroutines, to find races
+	wavetank.HoldUpPackages = []string{"main"} // the swarm may also delay the goroutines of this file, to find races
 	wavetank.Start = func(host *wavetank.Host) wavetank.Server {
 		s := &server{host: host}
 		s.journal = wavetank.OpenJournal(host, "journal", func(record []byte) { s.term, s.vote = unpack(record) })

@@ -15,8 +15,6 @@ type server struct {
 }
 
 func init() {
-	wavetank.OwnSocketsAndFiles = true
-	wavetank.HoldUpPackages = []string{"main"} // where the swarm may delay goroutines, to find races
 	wavetank.Start = start
 }
 

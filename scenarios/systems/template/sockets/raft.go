@@ -125,9 +125,10 @@ func (r *Raft) publish() {
 		r.writeUpTo(last)
 		r.isSyncing = true
 		r.mutex.Unlock()
-		err := r.file.Sync()
+		if err := r.file.Sync(); err != nil {
+			log.Fatal(err) // at once, because the holder of the mutex may rely on this data
+		}
 		r.mutex.Lock()
-		must(err)
 		if r.isSyncing = false; r.term == term && r.saved < last {
 			r.saved = last
 		}

@@ -28,7 +28,7 @@ func lineOf(text []byte) string { return fmt.Sprintf("%08x %s\n", crc32.Checksum
 
 func openStorage(folder string) storage {
 	must(os.MkdirAll(folder, 0o755))
-	file, err := os.OpenFile(filepath.Join(folder, "log"), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o644)
+	file, err := os.OpenFile(filepath.Join(folder, "log"), os.O_RDWR|os.O_CREATE, 0o644)
 	must(err)
 	content, err := io.ReadAll(file)
 	must(err)
@@ -44,6 +44,11 @@ func openStorage(folder string) storage {
 	}
 	s.savedTerm, s.savedVote, s.saved = s.term, s.vote, s.last()
 	must(file.Truncate(int64(size)))
+	// After a failed sync, Linux may show data that no later sync stores. So it is written again.
+	_, err = file.Seek(0, io.SeekStart)
+	must(err)
+	_, err = file.Write(content[:size])
+	must(err)
 	// A new name is durable when its folder is synced.
 	for _, name := range []string{file.Name(), folder, filepath.Dir(folder)} {
 		open, err := os.Open(name)

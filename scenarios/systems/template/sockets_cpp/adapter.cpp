@@ -35,7 +35,7 @@ std::optional<raft::Raft> server;
 }  // namespace
 
 int wavetank_threads() {
-    return WT_OWN_SOCKETS_AND_FILES;
+    return 0;
 }
 
 int wavetank_disk_faults() {

@@ -29,15 +29,6 @@ fn config_of(host: Host) -> Config {
 
 wavetank::export! {
     impl ThreadedServer for Adapter {
-        fn threads() -> i32 {
-            wavetank::OWN_SOCKETS_AND_FILES
-        }
-
-        // The server stops after an error. A panic would count as a stop, too.
-        fn disk_faults() -> i32 {
-            wavetank::DISK_ERRORS
-        }
-
         fn start(host: Host) -> Adapter {
             let runtime = Runtime::new().unwrap(); // as #[tokio::main] does
             let raft = runtime.block_on(Raft::start(config_of(host))).map_err(|_| host.stop()).unwrap();

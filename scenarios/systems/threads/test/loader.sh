@@ -11,7 +11,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cd "$work"
 echo 'story: "One server starts." servers: 1 clients { count: 0 } liveness { owed: false }
-step { expect { metric: TERM min: 1 } }' >one.textproto
+step { after: "1s" expect { metric: TERM min: 1 } }' >one.textproto
 
 # repeats FILES AND OPTIONS: each seed gives the same twice in one process, and in another one.
 repeats() {
@@ -44,7 +44,7 @@ static unsigned (*volatile own)(const char*) = crc32;
 unsigned probe(void) {
     unsigned words[4] = {0};
     assert(crc32("a") == 'a' && step() == 1 && ++calls == 1 && *environ != NULL);
-    assert(sysconf(_SC_NPROCESSORS_ONLN) == 4 && open("/proc/self/cgroup", O_RDONLY) < 0);
+    assert(sysconf(_SC_NPROCESSORS_ONLN) == 4);
     assert(own("b") == 'b' && *variables != NULL && getenv("OF_PROBE") == NULL && setenv("OF_PROBE", "1", 1) == 0);
     FILE* uuid = fopen("/proc/sys/kernel/random/uuid", "r");
     const unsigned more = fgetc(uuid) + *(unsigned*)getauxval(AT_RANDOM);

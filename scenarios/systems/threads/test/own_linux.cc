@@ -8,7 +8,6 @@
 #include <netinet/in.h>
 #include <poll.h>
 #include <pwd.h>
-#include <sys/epoll.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -152,14 +151,10 @@ void race_in_stdio(bool renames) {
 }
 
 [[gnu::noinline]] void do_deed(const std::string& deed) {
-    epoll_event event{};
-    if (deed == "udp") socket(AF_INET, SOCK_DGRAM, 0);
-    if (deed == "udp_in_assembly") in_assembly(SYS_socket, AF_INET, SOCK_DGRAM, 0);
+    if (deed == "io_uring") syscall(SYS_io_uring_setup, 1, nullptr);
+    if (deed == "io_uring_in_assembly") in_assembly(SYS_io_uring_setup, 1, 0, 0);
     if (deed == "program") assert(std::system("true") == 0);
-    if (deed == "symbolic_link") assert(symlink("a", "b") == 0);
     if (deed == "name") address_of("raft-2");
-    if (deed == "epoll") epoll_wait(epoll_create1(0), &event, 1, 100);
-    if (deed == "real_file") std::ofstream(setting("FILE")) << "written";
     if (deed == "abort") std::abort();
     assert(deed != "assert");
     if (deed.starts_with("stream")) race_in_stdio(deed == "stream_and_race");
@@ -180,7 +175,7 @@ void race_in_stdio(bool renames) {
 }  // namespace
 
 int wavetank_threads() {
-    return setting("WITHOUT_SWITCH").empty() ? WT_OWN_SOCKETS_AND_FILES : 0;
+    return 0;
 }
 int wavetank_traits() {
     return setting("ON_PURPOSE").empty() ? 0 : WT_STOPS_ON_PURPOSE;

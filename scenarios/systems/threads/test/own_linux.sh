@@ -26,12 +26,10 @@ is_unknown() {
     tr -s ' \n' ' ' <out >err
     says "$2"
 }
-is_unknown udp 'in do_deed, opens a socket that is not for TCP'
-is_unknown udp_in_assembly 'opens a socket that is not for TCP'
+is_unknown io_uring 'in do_deed, makes the system call io_uring_setup'
+is_unknown io_uring_in_assembly 'makes the system call io_uring_setup'
 is_unknown program 'in do_deed, starts a program'
-is_unknown symbolic_link 'in do_deed, makes the system call symlink'
 is_unknown name "looks up the name 'raft-2'"
-WITHOUT_SWITCH=1 is_unknown epoll 'epoll_wait in do_deed. That is simulated only if'
 
 DEED=abort ends 1 run crash.textproto "${library[@]}" --seed 1
 says 'do_deed'
@@ -51,10 +49,3 @@ DEED=disk_error ends 0 replay errors.textproto --system "$2" --seed 1 --narrate 
 says 'sees EIO'
 says 'complains: Input/output error'
 says 'stops because of its disk'
-
-export DEED=real_file FILE=$work/real
-ends 0 run crash.textproto "${library[@]}" --seed 1
-[[ ! -e real ]] || fail "a write has reached the real machine"
-WITHOUT_SWITCH=1 ends 2 run crash.textproto "${library[@]}" --seed 1
-tr -s ' \n' ' ' <out >err
-says "writes the real file '$FILE'"

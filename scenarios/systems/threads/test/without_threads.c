@@ -1,11 +1,10 @@
 /* A Raft without wavetank_threads whose timeouts come from a second library. With SECOND_LIBRARY
- * this file is that one, which also imports calls that are not simulated. */
+ * this file is that one. */
 #ifdef SECOND_LIBRARY
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/random.h>
-#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -15,10 +14,6 @@ uint64_t drawn_elsewhere(void) {
     timespec_get(&now, TIME_UTC);
     if (getentropy(&word, sizeof word) != 0) abort();
     return word + (uint64_t)now.tv_nsec + (uint64_t)rand();
-}
-
-int never_called(void) {
-    return usleep(1) + listen(-1, 0) + fsync(-1);
 }
 #else
 #include <wavetank/system.h>

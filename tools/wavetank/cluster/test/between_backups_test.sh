@@ -41,7 +41,7 @@ rescue() {
 }
 failed_backups() {
     ! (ulimit -c 0 && exec prlimit --fsize=20 "$program" "${backup[@]}") 2>/dev/null || fail "it was not cut off"
-    rm saved/nightly.part
+    [[ ! -e saved/nightly.part ]] || fail "the unfinished backup has stayed"
     cat /dev/zero >saved/ballast 2>/dev/null || true
     ends 1 "${backup[@]}"
     rm saved/ballast

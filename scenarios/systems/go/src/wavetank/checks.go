@@ -45,9 +45,6 @@ func Doubt(check Check) { addRemark(remark{check, C.WT_VOIDS_FAILURE}, "wavetank
 // verdict is UNKNOWN.
 func Unmet(check Check) { remarks = append(remarks, remark{check, C.WT_UNMET}) }
 
-// With such a file, a crash tests nothing.
-func noteRealFile(check Check) { addRemark(remark{check, C.WT_VOIDS_CRASHES}, "wavetank notes: ") }
-
 func hasRemark(what string) bool {
 	for _, each := range remarks {
 		if each.What == what {
@@ -100,6 +97,8 @@ var shownChecks []unsafe.Pointer // valid until the next call
 
 //export wavetank_checks
 func wavetank_checks(checks **C.shown_check) C.size_t {
+	defer func() { giveUpForPanic("wavetank.Checks", recover()) }()
+	watchGlobals()
 	var own []remark
 	if Checks != nil {
 		for _, check := range Checks() {

@@ -56,16 +56,10 @@ func fill(text *C.char, size C.size_t, words string) {
 
 //export wavetank_describe
 func wavetank_describe(self unsafe.Pointer, message C.wt_bytes, text *C.char, size C.size_t) {
-	wall := virtualWall
-	defer func() {
-		virtualWall = wall
-		if problem := recover(); problem != nil {
-			fill(text, size, fmt.Sprint("Describe panics: ", problem))
-		}
-	}()
-	bytes := copied(message)
-	if server, ok := hosts[self].server.(Describer); ok {
-		inspect("Describe", func() { fill(text, size, server.Describe(bytes)) })
+	h, bytes := hosts[self], copied(message)
+	if server, ok := h.server.(Describer); ok {
+		// Only runs that people look at call it, and these must end as the others do.
+		fill(text, size, h.inspect("Describe", func() { fill(text, size, server.Describe(bytes)) }))
 	}
 }
 

@@ -70,9 +70,6 @@ func resolve(name string) string {
 }
 
 func (h *Host) newSocket(c *systemCall) int {
-	if h == nil {
-		notSimulated("opens a socket in a goroutine that no server has started")
-	}
 	result := h.perform(c)
 	if result >= 0 && c.integer(1)&syscall.SOCK_NONBLOCK == 0 {
 		notSimulated("opens a socket without package net")
@@ -119,13 +116,18 @@ func (h *Host) carryOutForDescriptor(c *systemCall) int {
 		return h.machine.open(h.perform(c), descriptor{isSocket: true})
 	case syscall.SYS_WRITE, syscall.SYS_PWRITE64, syscall.SYS_FTRUNCATE, syscall.SYS_WRITEV, syscall.SYS_PWRITEV:
 		directory.hasWritten = directory.hasWritten || !d.isSocket
+		if !d.isSocket && (c.number == syscall.SYS_WRITE || c.number == syscall.SYS_PWRITE64) {
+			result := h.perform(c)
+			h.machine.hasDiskError = h.machine.hasDiskError || 0 <= result && result < c.integer(2) // the disk is full
+			return result
+		}
 	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC, sysSyncfs:
 		directory.hasSynced = true
-	case syscall.SYS_DUP, syscall.SYS_DUP2, syscall.SYS_DUP3:
-		return c.isNotSimulated()
+	case syscall.SYS_DUP:
+		return h.machine.open(h.perform(c), descriptor{isSocket: d.isSocket})
 	case syscall.SYS_FCNTL:
 		if c.integer(1) == syscall.F_DUPFD || c.integer(1) == syscall.F_DUPFD_CLOEXEC {
-			return c.isNotSimulated()
+			return h.machine.open(h.perform(c), descriptor{isSocket: d.isSocket})
 		} else if c.integer(1) == syscall.F_SETFL && d.isSocket { // it never blocks
 			return 0
 		}

@@ -21,14 +21,11 @@ func wavetank_entry(self unsafe.Pointer, index C.uint64_t, entry *C.wt_entry) {
 	if !ok {
 		return
 	}
-	if OwnSocketsAndFiles { // the log may be in a file
-		h.isInspected = true
-		virtualSetServer(unsafe.Pointer(h))
-		defer func() { h.isInspected = false; virtualSetServer(nil) }()
-	}
 	var term uint64
 	var data []byte
-	inspect("Entry", func() { term, data = server.Entry(uint64(index)) })
+	if problem := h.inspect("Entry", func() { term, data = server.Entry(uint64(index)) }); problem != "" {
+		giveUp(problem)
+	}
 	if len(data) >= len(shown) {
 		C.free(pointer(shown))
 		shown = unsafe.Slice((*byte)(C.malloc(C.size_t(2*len(data)+1))), 2*len(data)+1)

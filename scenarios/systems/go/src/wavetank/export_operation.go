@@ -14,5 +14,5 @@ type forClients = Store
 func wavetank_operation(self unsafe.Pointer, request C.uint64_t, given *C.given_operation) {
 	h := hosts[self]
 	operation := Operation{OperationKind(given.kind), copied(given.key), copied(given.value), copied(given.expected)}
-	h.call(func() { h.server.Operate(uint64(request), operation) })
+	h.serve(request, func(request uint64) { h.server.Operate(request, operation) })
 }

@@ -13,5 +13,5 @@ type forClients = Replicator
 func wavetank_request(self unsafe.Pointer, request C.uint64_t, command C.wt_bytes, isQuestion C.int) {
 	h := hosts[self]
 	bytes := copied(command)
-	h.call(func() { h.server.Request(uint64(request), bytes, isQuestion != 0) })
+	h.serve(request, func(request uint64) { h.server.Request(request, bytes, isQuestion != 0) })
 }

@@ -46,15 +46,19 @@ func wavetank_create(host *C.wt_host) unsafe.Pointer {
 	}
 	h.startMachine()
 	alive = append(alive, h)
-	h.call(func() { h.server = Start(h) })
-	if h.server == nil {
-		if !h.stopped {
-			println("Start has not returned: it must not wait for timers or messages")
+	watchGlobals()
+	h.call(func() {
+		server := Start(h)
+		if server == nil {
+			giveUp("wavetank.Start has returned nil")
 		}
+		checkSignatures(server)
+		h.server = server
+	})
+	if h.isCreated = true; h.server == nil && h.stopped {
 		wavetank_destroy(self)
 		return nil
 	}
-	checkSignatures(h.server)
 	return self
 }
 
@@ -62,7 +66,9 @@ func wavetank_create(host *C.wt_host) unsafe.Pointer {
 func wavetank_receive(self unsafe.Pointer, from C.uint32_t, message C.wt_bytes) {
 	h := hosts[self]
 	bytes := copied(message)
-	h.call(func() { h.server.Receive(int(from), bytes) })
+	if h.server != nil {
+		h.call(func() { h.server.Receive(int(from), bytes) })
+	}
 }
 
 //export wavetank_wake

@@ -2,16 +2,21 @@
 package wavetank
 
 import (
+	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
 	"syscall"
+	_ "unsafe" // for go:linkname
 )
 
 const atWorkingFolder = -100 // AT_FDCWD
 
 // A server may read these, for time zones, certificates and settings of the network.
 func isOfMachine(path string) bool {
+	if strings.HasPrefix(path, "/dev/shm/") || path == "/dev/random" || path == "/dev/urandom" {
+		return false
+	}
 	for _, folder := range [...]string{"/etc/", "/usr/", "/proc/", "/sys/", "/dev/", runtime.GOROOT() + "/lib/"} {
 		if strings.HasPrefix(path, folder) {
 			return true
@@ -39,16 +44,17 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 	case syscall.SYS_GETXATTR, syscall.SYS_LGETXATTR, syscall.SYS_FGETXATTR, syscall.SYS_LISTXATTR,
 		syscall.SYS_LLISTXATTR, syscall.SYS_FLISTXATTR:
 		return failure(syscall.ENOTSUP), true // the disk has no extended attributes
-	case syscall.SYS_SYMLINKAT, syscall.SYS_SYMLINK:
-		notSimulated("makes a symbolic link")
+	case syscall.SYS_SYMLINKAT:
+		folders = []int{1}
 	default:
 		return 0, false
 	}
 	pathAt := 0
 	if folders != nil {
-		pathAt = 1
+		pathAt = folders[0] + 1
 	}
-	if h.isForRealFile(c, c.text(pathAt)) {
+	path := filepath.Clean(c.text(pathAt))
+	if h.isForRealFile(c, path) {
 		return isReal, true
 	}
 	h.waitUnlessEntry(c.onlyReadsPath())
@@ -62,11 +68,30 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 	if c.number == sysFchmodat2 {
 		c.number = syscall.SYS_FCHMODAT
 	}
+	result := h.perform(c)
+	if result == failure(syscall.ENOENT) && c.number == syscall.SYS_OPENAT {
+		doubtUnwritten(path)
+	}
 	if c.number != syscall.SYS_OPENAT {
-		return h.perform(c), true
+		return result, true
 	}
 	directory.hasSynced = directory.hasSynced || c.integer(2)&syscall.O_DSYNC != 0 // a part of O_SYNC
-	return h.machine.open(h.perform(c), descriptor{}), true
+	return h.machine.open(result, descriptor{}), true
+}
+
+// See overlay/added/syscall/virtual_library.go.in.
+//
+//go:linkname virtualUnwritten syscall.virtualUnwritten
+var virtualUnwritten []string
+
+// Each real server would run the init functions itself, and find what they have made.
+func doubtUnwritten(path string) {
+	for _, made := range virtualUnwritten {
+		if made = filepath.Clean(made); path == made || filepath.Dir(path) == made {
+			Doubt(Check{"the files of init functions", caller() + " misses " + strconv.Quote(made) +
+				", which an init function has made. No server's disk has it, so make it in wavetank.Start"})
+		}
+	}
 }
 
 func (c *systemCall) onlyReadsPath() bool {
@@ -85,9 +110,8 @@ func (h *Host) isForRealFile(c *systemCall, path string) bool {
 		return false
 	}
 	reads := c.onlyReadsPath() || c.number == syscall.SYS_OPENAT && path == "/dev/null"
-	leaves := strings.Contains(path+"/", "/../") || strings.HasPrefix(path, "/proc/") &&
-		(strings.Contains(path, "root/") || strings.Contains(path, "cwd/"))
-	if !reads || leaves || strings.HasSuffix(path, "random") {
+	leaves := strings.HasPrefix(path, "/proc/") && (strings.Contains(path, "root/") || strings.Contains(path, "cwd/"))
+	if !reads || leaves {
 		notSimulated("uses " + path + " of the real machine")
 	}
 	if strings.HasPrefix(path, "/proc/"+strconv.Itoa(h.machine.pid)) {

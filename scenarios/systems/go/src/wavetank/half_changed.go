@@ -2,19 +2,17 @@
 // may be half changed is not judged, and a busy server gets the chance to show a whole one after each sync.
 package wavetank
 
-import (
-	"sync"
-	_ "unsafe" // for go:linkname
-)
+import "sync"
 
-// JudgeDuringSyncs declares that Look and Entry also fit together while a goroutine syncs with a locked mutex, for
-// example because they show only what is saved.
+// JudgeDuringSyncs declares that Look and Entry fit together at any time, for example because they show only what is
+// saved. Wavetank then judges more states.
 var JudgeDuringSyncs bool
 
 // What a library tells its users must be true at any time. Its own variables need not.
 func (h *Host) mayBeHalfChanged(hasChanged bool) bool {
 	_, watches := h.server.(Watcher)
-	return h.markClaimsBesideSync(hasChanged) || h.lockedSyncs > 0 || len(h.holdUps.held) > 0 && !(watches && ShowsOnlyApplied)
+	isLocked, isBusy := h.markClaimsBesideSync(hasChanged), h.hasBusyOwner()
+	return isLocked || isBusy || h.lockedSyncs > 0 || len(h.holdUps.held) > 0 && !(watches && ShowsOnlyApplied)
 }
 
 // Watch sees no half change.
@@ -24,9 +22,9 @@ func (h *Host) isWholeDuringSyncs() bool {
 	return JudgeDuringSyncs || watches && !showsLog
 }
 
-// A mutex that was kept at the end of a turn without any sync. Its holder may wait for the timer of a group commit. But
-// the mutex may also guard a connection, and would then hide the state for ever. The first such wait decides: the mutex
-// guards the state if it is unlocked just when a sync ends.
+// A mutex that is no owner (owners.go), and was kept at the end of a turn without any sync. It may guard a part of the
+// state, while its holder waits for the timer of a group commit. But it may also guard a connection, and would then hide
+// the state for ever. The first such wait decides: the mutex guards the state if it is unlocked just when a sync ends.
 type keptMutex struct {
 	isHarmless  bool // it hides nothing from now on
 	guardsState bool
@@ -52,10 +50,13 @@ func (k *keptMutex) noteGuess() {
 // Returns whether a goroutine ends this turn with a mutex, and may be waiting for another goroutine's sync.
 func (h *Host) markClaimsBesideSync(hasChanged bool) (found bool) {
 	maySync := len(h.syncs) > 0 || len(h.waiting) > 0 || len(h.holdUps.held) > 0
-	timeout := scaled(h.ElectionTimeoutMin)
-	for i := range claims {
+	for i := 0; i < len(claims) && !h.isWholeDuringSyncs(); i++ {
 		c := &claims[i]
-		if c.host != h || c.isShared || c.lock == h.whole || h.isWholeDuringSyncs() {
+		if c.host != h || c.isShared || c.lock == h.whole {
+			continue
+		}
+		if h.owners.isOwningMutex(c.lock) && h.stillHides(&h.owners.mutexOf(c.lock).ownership) {
+			c.spansSync, found = true, true
 			continue
 		}
 		if h.kept[c.lock] == nil && !maySync {
@@ -63,24 +64,17 @@ func (h *Host) markClaimsBesideSync(hasChanged bool) (found bool) {
 		}
 		if kept := h.kept[c.lock]; kept != nil {
 			if kept.since == 0 {
-				kept.since = faketime
+				kept.since = turnTime
 			}
 			if hasChanged && !kept.guardsState && kept.countedIn != calls {
 				kept.changes, kept.countedIn = kept.changes+1, calls
 			}
-			idleAt := kept.since + timeout
-			if h.syncedAt > kept.since {
-				idleAt = h.syncedAt + timeout
-			}
-			isIdle := !maySync && faketime >= idleAt
+			isIdle := !kept.isHarmless && !h.waitsFor(kept.since, scaled(h.ElectionTimeoutMin)) && !maySync
 			if kept.isHarmless = kept.isHarmless || isIdle || kept.changes > changesOfHolderMax; kept.isHarmless {
 				kept.noteGuess()
 				continue
 			}
 			kept.hasHidden = kept.hasHidden || hasChanged
-			if !maySync {
-				h.hiddenUntil = least(h.hiddenUntil, idleAt)
-			}
 		}
 		c.spansSync, found = true, true
 	}
@@ -110,8 +104,11 @@ func (h *Host) markClaimsOfSync() (count int) {
 // The calling goroutine is about to unlock a mutex that it has held across a sync. The next holder might begin another
 // sync at once. So it gets the mutex only in the next turn, at the same virtual time.
 func (h *Host) showWholeState(lock *sync.Mutex) {
+	if mayAwaitTurn() {
+		h.wait() // a timer may have woken it in the turn of another server
+	}
 	if kept := h.kept[lock]; kept != nil {
-		kept.guardsState = kept.guardsState || h.syncedAt == faketime
+		kept.guardsState = kept.guardsState || h.syncedAt == turnTime
 		kept.isHarmless, kept.since = kept.isHarmless || !kept.guardsState, 0
 		kept.noteGuess()
 	}
@@ -127,34 +124,8 @@ func (h *Host) showWholeState(lock *sync.Mutex) {
 	}
 	if _, watches := h.server.(Watcher); !isAwaited {
 		h.freed = lock
-	} else if !watches && !virtualNeedsThread() { // Watch would wait for the mutex
+	} else if !watches && mayAwaitTurn() { // Watch would wait for the mutex
 		h.whole = lock
-		h.awaitNextTurn()
+		h.awaitLook(h.owners.isOwningMutex(lock))
 	}
-}
-
-// The runtime starts this function if no goroutine can run.
-//
-//go:linkname virtualOnIdle runtime.virtualOnIdle
-var virtualOnIdle func()
-
-var inspection struct {
-	method    string
-	goroutine uint64
-	server    *Host
-}
-
-// Calls a method of the adapter that must not block. Requires a locked thread, as at the beginning of a call from C.
-func inspect(method string, call func()) {
-	inspection.method, inspection.goroutine, inspection.server = method, virtualGoroutine(), Own()
-	virtualOnIdle = tellOfBlockedInspection
-	unlockThread()
-	defer func() { lockThread(); virtualOnIdle = nil }() // Go also needs the lock after a panic
-	call()
-}
-
-func tellOfBlockedInspection() {
-	blocked := claim{host: inspection.server, goroutine: inspection.goroutine}
-	giveUp("the adapter's " + inspection.method + " must not block, but " + blocked.place() + " would wait for ever. " +
-		"No other goroutine runs meanwhile, so read the fields without their mutex, or copy them in the method Watch")
 }

@@ -15,6 +15,7 @@ import "C"
 
 import (
 	"hash/crc32"
+	"path"
 	"regexp"
 	"runtime"
 	"strings"
@@ -23,10 +24,22 @@ import (
 	"unsafe"
 )
 
-// HoldUpPackages switches hold-ups on. It has the import paths of the Raft's packages, or "main". In these and in the
-// packages below them, a goroutine may wait before it locks a mutex, after it unlocks one, before it sends on a channel,
-// and at its start. That happens in the swarm, and in scenarios with the block hold_ups.
+// HoldUpPackages has the import paths of the Raft's packages, or "main". In these and in the packages below them, a
+// goroutine may wait before it locks a mutex, after it unlocks one, before it sends on a channel, and at its start. That
+// happens in the swarm, and in scenarios with the block hold_ups. So does a wait before Host.Apply.
+//
+// Without it, that holds for the user's own files that do not import this package. An empty list switches it all off.
 var HoldUpPackages []string
+
+func hasHoldUps() bool { return HoldUpPackages == nil || len(HoldUpPackages) > 0 }
+
+var filesOfRaft = map[string]bool{} // such as "example.org/mine/raft/log.go"
+
+// AddFileOfRaft is called by code that build.sh generates.
+func AddFileOfRaft(name string) { filesOfRaft[name] = true }
+
+//go:linkname virtualCallers runtime.virtualCallers
+func virtualCallers() [3]uintptr
 
 //go:linkname virtualBefore runtime.virtualBefore
 var virtualBefore func(lock unsafe.Pointer, stack [3]uintptr) // a send has no lock
@@ -44,10 +57,11 @@ func virtualIsInHeap(address unsafe.Pointer) bool
 func virtualNeedsThread() bool
 
 // What a goroutine is about to do.
-const locks, sends, starts, locksAgain, unlocks = 0, 1, 2, 3, 4
+const locks, sends, starts, locksAgain, unlocks, applies = 0, 1, 2, 3, 4, 5
 
 var wordsOfDeeds = [...]string{locks: "before it locks a mutex in ", sends: "before it sends on a channel in ",
-	starts: "at its start in ", locksAgain: "between two locks in ", unlocks: "after it unlocks a mutex in "}
+	starts: "at its start in ", locksAgain: "between two locks in ", unlocks: "after it unlocks a mutex in ",
+	applies: "before it applies a command in "}
 
 type place struct {
 	words *C.char
@@ -110,8 +124,11 @@ func (h *Host) switchHoldUps() {
 	if asked != nil {
 		placesMax = least(int64(asked.places_max), 1<<30)
 	}
-	if asked != nil && (asked.places != 0 || placesMax != 0) && HoldUpPackages != nil {
-		virtualBefore, virtualStarts, directory.asksForHoldUps = before, beforeStart, true
+	if asked != nil && (asked.places != 0 || placesMax != 0) && hasHoldUps() {
+		if directory.asksForHoldUps = true; HoldUpPackages == nil && len(filesOfRaft) == 0 {
+			return
+		}
+		virtualBefore, virtualStarts = before, beforeStart
 		if asked.after_unlocks != 0 {
 			virtualAfter = afterUnlock
 		}
@@ -121,8 +138,11 @@ func (h *Host) switchHoldUps() {
 // A mistyped package must not switch the search off in silence.
 func checksOfHoldUps() (checks []remark) {
 	if directory.asksForHoldUps && !directory.hasPlaceForHoldUps {
-		checks = append(checks, remark{Check: Check{"races", "no goroutine could be held up in the packages of " +
-			"wavetank.HoldUpPackages (" + strings.Join(HoldUpPackages, ", ") + ")"}})
+		where := "in the packages of wavetank.HoldUpPackages (" + strings.Join(HoldUpPackages, ", ") + ")"
+		if HoldUpPackages == nil {
+			where = "outside of the adapter; name the Raft's packages in wavetank.HoldUpPackages"
+		}
+		checks = append(checks, remark{Check: Check{"races", "no goroutine could be held up " + where}})
 	}
 	return checks
 }
@@ -147,6 +167,15 @@ func pass(deed int, lock unsafe.Pointer, stack [3]uintptr) {
 	}
 }
 
+// A slow state machine lets commands queue up behind the commit index.
+func (h *Host) applySlowly(stack [3]uintptr) {
+	if h == Own() && h.mayHoldUp() && C.wavetank_go_hold_ups.places != 0 {
+		if at := chosenPlace(applies, stack); at != nil {
+			h.holdUp(at)
+		}
+	}
+}
+
 func beforeStart(body func(), stack [3]uintptr) func() {
 	if h := Own(); h.mayHoldUp() {
 		if at := chosenPlace(starts, stack); at != nil {
@@ -168,7 +197,7 @@ func chosenPlace(deed int, stack [3]uintptr) *place {
 	if at == nil {
 		return nil
 	}
-	directory.hasPlaceForHoldUps = true
+	directory.hasPlaceForHoldUps = directory.hasPlaceForHoldUps || deed != applies
 	share := uint64(C.wavetank_go_hold_ups.places)
 	if placesMax != 0 {
 		share = uint64(least(int64(share), placesMax<<32/countPlace(at)))
@@ -217,18 +246,30 @@ func placeAt(deed int, stack []uintptr) *place {
 			continue
 		}
 		name := strings.ReplaceAll(f.Function, "%2e", ".")
-		for _, path := range HoldUpPackages {
-			if (strings.HasPrefix(name, path+".") || strings.HasPrefix(name, path+"/")) && isOfLibrary(name, f.File) {
-				if !strings.HasSuffix(strings.ToLower(name), "lock") { // otherwise only its caller tells the place
-					stack = stack[:1]
-				}
-				words := wordsOfDeeds[deed] + Places(stack)
-				return &place{C.CString(words), uint64(crc32.ChecksumIEEE([]byte(words))), deed == locksAgain}
-			}
+		if !isOfLibrary(name, f.File) || deed != applies && !isOfRaft(name, f.File) {
+			break
 		}
-		break
+		if !strings.HasSuffix(strings.ToLower(name), "lock") { // otherwise only its caller tells the place
+			stack = stack[:1]
+		}
+		words := wordsOfDeeds[deed] + Places(stack)
+		return &place{C.CString(words), uint64(crc32.ChecksumIEEE([]byte(words))), deed == locksAgain}
 	}
 	return nil
+}
+
+func isOfRaft(function string, file string) bool {
+	for _, each := range HoldUpPackages {
+		if strings.HasPrefix(function, each+".") || strings.HasPrefix(function, each+"/") {
+			return true
+		}
+	}
+	for end := range function {
+		if HoldUpPackages == nil && function[end] == '.' && filesOfRaft[function[:end]+"/"+path.Base(file)] {
+			return true
+		}
+	}
+	return false
 }
 
 // None waits with a mutex, because Look and Entry may need it. A goroutine may get one from another in the same turn.
@@ -253,7 +294,7 @@ func (h *Host) holdUp(at *place) {
 			return
 		}
 	}
-	if h.mayHoldMutex(virtualGoroutine()) || virtualNeedsThread() {
+	if h.mayHoldMutex(virtualGoroutine()) || !mayAwaitTurn() {
 		return
 	}
 	bits := h.drawForHoldUp()
@@ -261,10 +302,11 @@ func (h *Host) holdUp(at *place) {
 		return
 	}
 	own.count++
-	number, timer := C.uint64_t(own.count), time.NewTimer(time.Duration(1+bits/2%uint64(longest)))
+	isOver := make(chan bool, 1)
+	number, timer := C.uint64_t(own.count), time.AfterFunc(time.Duration(1+bits/2%uint64(longest)), func() { close(isOver) })
 	own.held = append(own.held, holdUp{at, timer})
 	C.begin_hold_up(h.host, number, at.words, flagIf(at.isGap, 1))
-	<-timer.C
+	awaitKit(isOver)
 	h.wait()
 	for i := range own.held {
 		if own.held[i].place == at {

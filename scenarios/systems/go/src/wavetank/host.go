@@ -5,10 +5,10 @@
 //	func init() { wavetank.Start = func(host *wavetank.Host) wavetank.Server { ... } }
 //	func main() {} // is not called
 //
-// All servers of a run share one Go runtime, so their clocks are equal. The methods of Host may be
+// All servers of a run share one Go runtime, so their monotonic clocks are equal. The methods of Host may be
 // called by any goroutine of the server. While the server stands still or Wavetank is busy with
-// another one, they wait. If the disk fails, they stop the server and never return. Only Journal.Save
-// returns an error. When a server has stopped or crashed, its goroutines never go on, and run no deferred
+// another one, they wait. If the disk fails, they stop the server and never return. Journal.Save and
+// package os return the error instead. When a server has stopped or crashed, its goroutines never go on, and run no deferred
 // functions. What a server prints becomes part of the trace, like the lines of Host.Log.
 package wavetank
 
@@ -30,8 +30,8 @@ import (
 	"unsafe"
 )
 
-// Start starts a server with what is on its disk. It may write to the disk, but not wait for timers or
-// messages.
+// Start starts a server with what is on its disk. The server gets no messages of Host.Send and no requests until it has
+// returned.
 var Start func(host *Host) Server
 
 // BeginRun, if it is set, is called before the first server of each run starts.
@@ -111,7 +111,9 @@ type State struct {
 
 // A Host is the simulated computer of one server.
 type Host struct {
-	dead bool // the runtime looks at the first byte, so this must be the first member
+	// The runtime reads these two, so they must be the first members.
+	dead      bool
+	wallAhead int64
 
 	ID      int
 	Servers int // the cluster begins with the members 1..Servers
@@ -125,29 +127,32 @@ type Host struct {
 	// Awaits says why Watch does not return, if that is no mutex. A run that stalls shows it.
 	Awaits string
 
-	host        *C.wt_host
-	state       *C.wt_state // for Wavetank, before the learners (look.c). Its address is the name of this server
-	server      Server      // nil while it starts
-	watches     int64       // since when Watch has been running, or 0
-	wanted      *sync.Mutex // the mutex that Watch has asked for
-	toldOfMutex bool
-	hasWatched  bool
-	isInspected bool                 // by Entry, between two turns
-	stopped     bool                 // because of its disk
-	waiting     []chan struct{}      // goroutines that wait until this server is called
-	syncs       map[uint64]chan bool // whether it has succeeded
-	token       uint64
-	lockedSyncs int         // mutexes that goroutines hold while they wait for a sync
-	freed       *sync.Mutex // such a one, if it was unlocked in this turn
-	whole       *sync.Mutex // such a one, if its holder only waits for the end of this turn
-	alarm       int64       // when Wavetank will call it, in the runtime's time
-	files       map[string]*C.char
-	machine     machine
+	host          *C.wt_host
+	state         *C.wt_state // for Wavetank, before the learners (look.c). Its address is the name of this server
+	server        Server      // nil while it starts
+	isCreated     bool        // wavetank_create has returned
+	watches       int64       // since when Watch has been running, or 0
+	wanted        *sync.Mutex // the mutex that Watch has asked for
+	toldOfMutex   bool
+	panickedLooks int
+	hasWatched    bool
+	isInspected   bool                 // see inspect
+	stopped       bool                 // because of its disk
+	waiting       []chan bool          // goroutines that wait until this server is called
+	syncs         map[uint64]chan bool // whether it has succeeded
+	token         uint64
+	lockedSyncs   int         // mutexes that goroutines hold while they wait for a sync
+	freed         *sync.Mutex // such a one, if it was unlocked in this turn
+	whole         *sync.Mutex // such a one, if its holder only waits for the end of this turn
+	alarm         int64       // when Wavetank will call it, in the runtime's time
+	files         map[string]*C.char
+	machine       machine
 
 	kept        map[*sync.Mutex]*keptMutex
 	syncedAt    int64 // when the last sync ended
 	hiddenUntil int64 // it needs a turn then, so that its state shows again
 	holdUps     holdUps
+	owners      owners
 }
 
 func (h *Host) name(file string) *C.char {
@@ -221,7 +226,7 @@ func (h *Host) Sync() { h.check(h.sync()) }
 
 func (h *Host) sync() C.int {
 	h.wait()
-	if h.server == nil { // a server that starts does nothing else
+	if h.startsAlone() {
 		return C.wt_sync(h.host)
 	}
 	h.token++
@@ -232,23 +237,31 @@ func (h *Host) sync() C.int {
 	return 0
 }
 
+// Until Start returns or waits for the first time, the server does nothing else. So a sync stops all of it.
+func (h *Host) startsAlone() bool { return h.server == nil && !h.isCreated }
+
 // Returns whether it has succeeded.
 func (h *Host) awaitSync(token uint64) bool {
 	done := make(chan bool, 1)
 	h.syncs[token] = done
 	locked := h.markClaimsOfSync()
 	h.lockedSyncs += locked
-	succeeded := <-done
+	succeeded := awaitKit(done)
 	h.lockedSyncs -= locked
 	h.wait()
-	h.syncedAt = faketime
+	h.syncedAt = turnTime
 	return succeeded
 }
 
 // Apply hands a committed command to the state machine, which Wavetank keeps. It returns the reply
 // for the client. After a restart the state machine is empty: Load a snapshot, or apply the log from
 // its beginning. With index 0, a question is answered from the present state.
+//
+//go:noinline
 func (h *Host) Apply(index uint64, command []byte) []byte {
+	if index != 0 && directory.asksForHoldUps {
+		h.applySlowly(virtualCallers())
+	}
 	h.wait()
 	return copied(C.wt_apply(h.host, C.uint64_t(index), pointer(command), C.size_t(len(command))))
 }

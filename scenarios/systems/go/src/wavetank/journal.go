@@ -84,8 +84,11 @@ func (j *Journal) Save(record []byte) error {
 		j.failures++
 		j.end, j.hasRest = j.durable, true
 	}
-	return errors.New("the disk fails")
+	j.host.machine.hasFailedSave = true
+	return errDisk
 }
+
+var errDisk = errors.New("the disk fails")
 
 func (j *Journal) complete(record []byte) []byte {
 	all := make([]byte, 8, 8+len(record))

@@ -33,8 +33,8 @@ func (h *Host) attempt(c *systemCall, token uint64) int {
 	if h.dead && !h.isInspected {
 		select {}
 	}
-	asked = C.wt_system_call{number: C.int64_t(c.number), token: C.uint64_t(token), wall: C.int64_t(faketime),
-		blocks: flagIf(h.server == nil, 1)} // a server that starts does nothing else
+	asked = C.wt_system_call{number: C.int64_t(c.number), token: C.uint64_t(token), wall: C.int64_t(faketime + h.wallAhead),
+		blocks: flagIf(h.startsAlone(), 1)}
 	for i, argument := range c.args {
 		asked.arguments[i] = C.int64_t(argument)
 	}
@@ -45,7 +45,7 @@ func (h *Host) attempt(c *systemCall, token uint64) int {
 	return int(C.call_linux(h.quick(), &asked, C.uintptr_t(c.low), C.uintptr_t(c.high), top))
 }
 
-// Returns when the call has ended. The result may be callIsUnknown. A disk error stops the server.
+// Returns when the call has ended. The result may be callIsUnknown.
 func (h *Host) try(c *systemCall) int {
 	token := h.token + 1
 	result := h.attempt(c, token)
@@ -59,11 +59,11 @@ func (h *Host) try(c *systemCall) int {
 		}
 		released := make(chan bool, 1)
 		h.machine.waiting[token] = released
-		<-released
+		awaitKit(released)
 		h.wait()
 	}
 	if result == failure(syscall.EIO) || result == failure(syscall.ENOSPC) {
-		h.Stop()
+		h.machine.hasDiskError = true
 	}
 	return result
 }
@@ -81,7 +81,7 @@ func (c *systemCall) known(result int) int {
 	return c.isNotSimulated()
 }
 
-// Entry has no turn, but it may read.
+// Entry and Describe have no turn, but they may read.
 func (h *Host) waitUnlessEntry(onlyReads bool) {
 	if !h.isInspected || !onlyReads {
 		h.wait()

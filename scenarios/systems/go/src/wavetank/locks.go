@@ -28,7 +28,8 @@ type claim struct {
 	awaitsSocket bool
 	host         *Host
 	goroutine    uint64
-	turn         uint64 // in which it began
+	routine      *routine // may be nil
+	turn         uint64   // in which it began
 }
 
 var (
@@ -45,15 +46,23 @@ func hashOf(lock *sync.Mutex) uintptr {
 
 func claimLock(lock *sync.Mutex, word *int32, isShared bool) {
 	h := Own()
-	if OwnSocketsAndFiles && h != nil && h.server != nil && !h.isInspected {
+	if h != nil && h.isInspected {
+		lockInInspection(lock, isShared)
+	} else if h != nil {
 		h.restIfPolling(lock)
 	}
-	if h != nil && h.freed == lock && !isShared && !hasClaim(virtualGoroutine(), nil) && !virtualNeedsThread() {
-		h.awaitNextTurn() // see showWholeState
+	if h != nil && h.freed == lock && !isShared && !hasClaim(virtualGoroutine(), nil) && mayAwaitTurn() {
+		h.awaitLook(h.owners.isOwningMutex(lock)) // see showWholeState
+	}
+	if h != nil && (*word != 0 || *(*int32)(unsafe.Pointer(lock)) != 0 || !virtualIsInHeap(unsafe.Pointer(lock))) {
+		h.doubtSharedLock(lock, isShared)
 	}
 	claims = append(claims, claim{})
 	c := &claims[len(claims)-1] // filled in place, which is faster
 	c.lock, c.word, c.isShared, c.host, c.goroutine, c.turn = lock, word, isShared, h, virtualGoroutine(), calls
+	if c.routine = h.runningRoutine(); c.routine != nil {
+		c.routine.awaited, c.routine.cases = lock, 0
+	}
 	if mayBeAbandoned[hashOf(lock)] && c.isFutile() {
 		virtualClaim = nil // the message may need locks
 		giveUpForLock(caller() + " locks")
@@ -75,6 +84,9 @@ func releaseLock(lock *sync.Mutex, isShared bool) {
 	}
 	if virtualBefore != nil {
 		noteRelease(goroutine, lock)
+	}
+	if found >= 0 && claims[found].routine != nil {
+		claims[found].host.owners.noteRelease(lock)
 	}
 	if found >= 0 {
 		claims[found] = claims[last]
@@ -163,8 +175,8 @@ func countLock(lock *sync.Mutex) int {
 	return recent.count
 }
 
-// Time stands still while a goroutine runs. So a loop that polls with a lock is made to sleep, if possible at a point
-// where it holds none.
+// No other goroutine runs until this one waits. So a loop that polls a lock or the clock is made to sleep, if possible at
+// a point where it holds no lock.
 func (h *Host) restIfPolling(lock *sync.Mutex) {
 	count, limit := countLock(lock), locksBeforePolling
 	if h.machine.polls {
@@ -173,7 +185,8 @@ func (h *Host) restIfPolling(lock *sync.Mutex) {
 	if count > limit {
 		poller = virtualGoroutine()
 	}
-	if count > 2*limit || differentLocks > differentLocksMax || poller == virtualGoroutine() && !hasClaim(poller, nil) {
+	mustRest := count > 2*limit || differentLocks > differentLocksMax || poller == virtualGoroutine() && !hasClaim(poller, nil)
+	if mustRest && !virtualNeedsThread() {
 		forgetLockCounts()
 		h.machine.polls = true
 		time.Sleep(time.Duration(scaled(h.HeartbeatInterval / 4)))

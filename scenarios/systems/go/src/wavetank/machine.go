@@ -12,16 +12,15 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 	"unsafe"
 )
 
-// OwnSocketsAndFiles is for a library that uses packages net and os. Set it in an init function. Then TCP runs on
-// the simulated network, and each server has its own files on its simulated disk. A call that cannot be simulated
-// ends the run as UNKNOWN. See docs/go.md.
+// OwnSocketsAndFiles has no effect: the sockets and files of packages net and os are always simulated.
 var OwnSocketsAndFiles bool
 
-// ExactFolderSyncs, with OwnSocketsAndFiles, makes a new, renamed or removed name durable only by a Sync of its folder,
-// as fsync(2) says. If an init function sets it to false, any Sync does that, as in ext4.
+// ExactFolderSyncs makes a new, renamed or removed name durable only by a Sync of its folder, as fsync(2) says. If an
+// init function sets it to false, any Sync does that, as in ext4.
 var ExactFolderSyncs = true
 
 //go:linkname virtualCall syscall.virtualCall
@@ -47,7 +46,7 @@ var answerWithoutServer = virtualCall
 
 func init() {
 	virtualCall, virtualOwnCopy = onSystemCall, ownCopy
-	virtualIsSimulated = func() bool { return OwnSocketsAndFiles && Own() != nil }
+	virtualIsSimulated = func() bool { return Own() != nil }
 }
 
 // What the kit keeps of a server's operating system.
@@ -60,12 +59,20 @@ type machine struct {
 	pid         int
 	start       int  // its number among all starts in this process
 	polls       bool // one of its loops was made to sleep
+
+	steps   time.Duration // of its wall clock, in sum
+	wallDue int64         // when the kit asks for them again
+
+	hasDiskError  bool // from a system call
+	hasFailedSave bool // of a Journal
 }
 
 // What all servers of a run know.
 type runDirectory struct {
 	pids                  int  // that were given out
 	hasWritten, hasSynced bool // a file
+
+	firstWalls map[int]int64 // by server: how far its wall clock was ahead of the simulation at its first start
 
 	asksForHoldUps, hasPlaceForHoldUps bool
 	firstPassed                        map[uint64]uint64 // see countPlace
@@ -138,12 +145,8 @@ const (
 
 func onSystemCall(number uintptr, args [6]uintptr, low, high uintptr) (int, bool) {
 	c, h := systemCall{number, args, low, high}, Own()
-	if h != nil && !OwnSocketsAndFiles {
-		noteRealCall(&c)
-		return 0, false
-	}
 	if h == nil || number != syscall.SYS_GETPID && number != syscall.SYS_UNAME { // each server has its own
-		if result, isDone := answerWithoutServer(number, args, low, high); isDone || !OwnSocketsAndFiles {
+		if result, isDone := answerWithoutServer(number, args, low, high); isDone {
 			return result, isDone
 		}
 	}
@@ -240,22 +243,4 @@ func caller() string {
 		return name + " in " + place + ","
 	}
 	return name
-}
-
-// Without OwnSocketsAndFiles, such a call reaches the machine, and the result says so.
-func noteRealCall(c *systemCall) {
-	note, what, deed := noteRealFile, "the library's own files", ""
-	switch c.number {
-	case syscall.SYS_SOCKET:
-		note, what, deed = Note, "the library's own sockets", "opens a real socket, which the simulation does not serve"
-	case syscall.SYS_OPENAT:
-		if c.integer(2)&(syscall.O_ACCMODE|syscall.O_CREAT) != 0 && !strings.HasPrefix(c.text(1), "/dev/") {
-			deed = "writes a real file, which no crash can damage"
-		}
-	case syscall.SYS_MKDIRAT, syscall.SYS_UNLINKAT, syscall.SYS_RENAMEAT, sysRenameat2, syscall.SYS_TRUNCATE:
-		deed = "changes a real folder or file, which no crash can damage"
-	}
-	if deed != "" && !hasRemark(what) {
-		note(Check{what, caller() + " " + deed + "; set wavetank.OwnSocketsAndFiles (docs/go.md)"})
-	}
 }

@@ -12,11 +12,11 @@ import "unsafe"
 //export wavetank_order
 func wavetank_order(self unsafe.Pointer, request C.uint64_t, order C.int, who C.uint32_t) {
 	h := hosts[self]
-	h.call(func() {
+	h.serve(request, func(request uint64) {
 		if server, ok := h.server.(Orderly); ok {
-			server.Order(uint64(request), Order(order), int(who))
+			server.Order(request, Order(order), int(who))
 		} else {
-			h.Refuse(uint64(request), 0)
+			h.Refuse(request, 0)
 		}
 	})
 }

@@ -15,8 +15,11 @@ var (
 // The orders that the Raft never gets; see wavetank_unsupported_orders in wavetank_system.h.
 var NoOldIDs, NoTransfers, NoLeaderRemoval, NoDemotion bool
 
-// StopsOnPurpose declares that a running server may call Host.Stop although its disk is sound. It is then started
-// again at once.
+// NoCompareAndSet declares that a Store has only reads and writes. It then gets no other operations.
+var NoCompareAndSet bool
+
+// StopsOnPurpose declares that a running server may call Host.Stop or os.Exit although its disk is sound. It is then
+// started again at once.
 var StopsOnPurpose bool
 
 // Learners, if it is set, returns the members that get the log but are no voters. It is called after Look, and has
@@ -32,13 +35,13 @@ func flagIf(isSet bool, flag C.int) C.int {
 
 //export wavetank_traits
 func wavetank_traits() C.int {
-	return C.WT_SHARES_CLOCK |
+	return C.WT_SHARES_CLOCK | C.WT_PASSES_SYSTEM_CALLS |
 		flagIf(ShowsOnlyApplied, C.WT_SHOWS_ONLY_APPLIED) |
 		flagIf(ReplacesUselessLeaders, C.WT_REPLACES_USELESS_LEADERS) |
 		flagIf(CompletesOrders, C.WT_COMPLETES_ORDERS) |
-		flagIf(HoldUpPackages != nil, C.WT_HOLDS_UP) |
+		flagIf(hasHoldUps(), C.WT_HOLDS_UP) |
 		flagIf(StopsOnPurpose, C.WT_STOPS_ON_PURPOSE) |
-		flagIf(OwnSocketsAndFiles, C.WT_PASSES_SYSTEM_CALLS) |
+		flagIf(NoCompareAndSet, C.WT_NO_CAS) |
 		flagIf(ExactFolderSyncs, C.WT_EXACT_FOLDER_SYNCS) |
 		flagIf(Learners == nil, C.WT_NO_LEARNERS)
 }

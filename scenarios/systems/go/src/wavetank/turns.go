@@ -1,4 +1,4 @@
-// Time and turns. Go runs only while Wavetank calls a server, on the thread of the call. Then the clock
+// Turns. Go runs only while Wavetank calls a server, on the thread of the call. Then the clock
 // is set, and all goroutines run until each of them waits. A goroutine of another server that needs its
 // host waits until Wavetank calls that server, which happens at the same virtual time.
 package wavetank
@@ -12,7 +12,6 @@ import "C"
 
 import (
 	"math"
-	"math/bits"
 	_ "math/rand" // for seedMathRand
 	"runtime"
 	"runtime/debug"
@@ -21,12 +20,6 @@ import (
 	"time"
 	"unsafe"
 )
-
-//go:linkname faketime runtime.faketime
-var faketime int64
-
-//go:linkname virtualWall runtime.virtualWall
-var virtualWall int64
 
 //go:linkname virtualSeed runtime.virtualSeed
 func virtualSeed(seed uint64)
@@ -73,9 +66,6 @@ func lockOSThread()
 //go:linkname unlockOSThread runtime.unlockOSThread
 func unlockOSThread()
 
-// The wall clock when a run begins.
-const epoch = 1_700_000_000_000_000_000
-
 const never = math.MaxInt64
 
 var (
@@ -86,8 +76,6 @@ var (
 
 	lastElapsed int64 = never // at the last call
 
-	// The election timeouts of the scenario and of the library have the same length.
-	timeout, ownTimeout int64 = 1, 1
 )
 
 func init() {
@@ -95,7 +83,7 @@ func init() {
 	runtime.MemProfileRate = 0
 	debug.SetGCPercent(-1) // see collect
 	virtualPrint = printed
-	time.Now().Zone() // its first call looks at the clock, which would give the first run other times
+	time.Now().Zone() // its first call reads files and locks mutexes, which only the first run would do
 }
 
 // Own returns the host of the calling goroutine, or nil.
@@ -135,16 +123,17 @@ func (h *Host) wait() {
 	h.restIfStopped()
 	for h != current {
 		if h.isInspected {
-			notSimulated("needs the host in Entry, which may only read files")
+			notSimulated("needs the host in " + inspection.method + ", which may only read files")
 		}
 		h.awaitNextTurn()
 	}
+	spendCall()
 }
 
 func (h *Host) awaitNextTurn() {
-	turn := make(chan struct{})
+	turn := make(chan bool)
 	h.waiting = append(h.waiting, turn)
-	<-turn
+	awaitKit(turn)
 	h.restIfStopped()
 }
 
@@ -187,18 +176,18 @@ func lockThread() {
 func (h *Host) call(what func()) {
 	unlockThread()
 	lastElapsed = int64(C.wt_elapsed(h.quick()))
-	faketime = epoch + times(lastElapsed, 0, ownTimeout, timeout)
+	setClock(lastElapsed)
 	calls++
 	lastPrinted = lastPrinted[:0]
 	forgetLockCounts()
 	checkWaiters()
 	// So that what a library does only once in a process does not change the rest of a run.
 	virtualSeed(runSeed + calls<<32)
-	if OwnSocketsAndFiles {
-		advanceWall()
-	}
 	current, h.whole, h.hiddenUntil = h, nil, never
 	h.switchHoldUps()
+	h.switchOwners()
+	h.followWallClock()
+	isInTurn = true
 	h.release()
 	if h.machine.poller.due <= faketime {
 		h.machine.poller.passDeadlines()
@@ -210,40 +199,29 @@ func (h *Host) call(what func()) {
 	h.freed = nil
 	if h.server != nil && !h.stopped {
 		h.watch()
-		before := *h.state
-		before.role &^= C.WT_HALF_CHANGED
-		_, watches := h.server.(Watcher)
-		if watches && !h.hasWatched {
-			h.state.role = C.WT_NOT_KNOWN_YET
-		} else {
-			lockThread()
-			inspect("Look", func() { h.show(h.server.Look()) })
-			unlockThread()
-		}
-		h.hurryHoldUps(before.term != h.state.term || before.role != h.state.role)
-		if h.mayBeHalfChanged(before != *h.state) && h.state.role != C.WT_NOT_KNOWN_YET {
-			h.state.role |= C.WT_HALF_CHANGED
-		}
+	}
+	isInTurn = false
+	if !h.stopped {
+		h.showState()
 		h.machine.poller.passDeadlines()
 	}
 	current = nil
 	setAlarms()
+	watchGlobalsNowAndThen()
 	lockThread()
 	collect()
 }
 
-// Each look at the wall clock advances it by a nanosecond, and some looks happen only in the first run of a process.
-// Connections often bring two turns at one instant. So each turn begins at a time that does not depend on such looks.
-func advanceWall() {
-	if wallOfTurn += 1000; wallOfTurn < faketime {
-		wallOfTurn = faketime
-	}
-	if virtualWall < wallOfTurn {
-		virtualWall = wallOfTurn
-	}
+// A server that is still in Start takes no request.
+func (h *Host) serve(request C.uint64_t, what func(request uint64)) {
+	h.call(func() {
+		if h.server == nil {
+			h.Refuse(uint64(request), 0)
+		} else {
+			what(uint64(request))
+		}
+	})
 }
-
-var wallOfTurn int64
 
 func (h *Host) watch() {
 	watcher, ok := h.server.(Watcher)
@@ -254,6 +232,7 @@ func (h *Host) watch() {
 	h.watches, virtualWanted = faketime, nil
 	h.run(func() {
 		h.holdUps.watcher = virtualGoroutine()
+		defer func() { giveUpForPanic("Watch", recover()) }()
 		watcher.Watch()
 		h.watches, h.hasWatched, h.holdUps.watcher = 0, true, 0
 	})
@@ -272,6 +251,7 @@ func (h *Host) run(what func()) {
 		virtualSetServer(unsafe.Pointer(h))
 		what()
 		virtualSetServer(nil)
+		virtualEndRoutine()
 	})
 }
 
@@ -301,14 +281,16 @@ func setAlarms() {
 	next := timeSleepUntil()
 	for _, h := range alive {
 		at := least(least(next, h.hiddenUntil), h.machine.poller.due)
-		if len(h.waiting) > 0 || at < faketime {
-			at = faketime
+		if len(h.waiting) > 0 || at <= faketime {
+			at = turnTime
+		} else if at < never-timerSlack {
+			at += timerSlack
 		}
 		if at == h.alarm || at == never {
 			continue
 		}
 		h.alarm = at
-		delay := times(at-faketime, ownTimeout-1, timeout, ownTimeout)
+		delay := times(at-turnTime, ownTimeout-1, timeout, ownTimeout)
 		C.wake_after(h.quick(), C.int64_t(delay))
 	}
 }
@@ -320,52 +302,17 @@ func least(a, b int64) int64 {
 	return b
 }
 
-// A time of the scenario on the library's clock.
-func scaled(d time.Duration) int64 { return times(int64(d), 0, ownTimeout, timeout) + 1 }
-
-// (a * b + more) / c
-func times(a, more, b, c int64) int64 {
-	high, low := bits.Mul64(uint64(a), uint64(b))
-	low, carry := bits.Add64(low, uint64(more), 0)
-	result, _ := bits.Div64(high+carry, low, uint64(c))
-	return int64(result)
-}
-
 // Garbage is collected when no goroutine runs, because otherwise it would change their order. This
 // uses other threads, so it needs lockThread.
 func collect() {
 	if virtualHeap() > 2*heapAfterCollection+32<<20 {
-		wall := virtualWall // a collection looks at the clock
 		runtime.GC()
 		settle() // finalizers would change the order of goroutines in the next call
-		virtualWall = wall
 		heapAfterCollection = virtualHeap()
 	}
 }
 
 var heapAfterCollection uint64
-
-func (h *Host) show(s State) {
-	to := h.state
-	to.term, to.role, to.vote = C.uint64_t(s.Term), C.uint32_t(s.Role), C.uint32_t(s.Vote)
-	to.commit, to.applied = C.uint64_t(s.Commit), C.uint64_t(s.Applied)
-	if _, ok := h.server.(Open); !ok {
-		s.First = s.Last + 1 // there is no entry to look at
-	}
-	to.first, to.last = C.uint64_t(s.First), C.uint64_t(s.Last)
-	to.voters, to.voters_index = bitsOf(s.Voters), C.uint64_t(s.VotersIndex)
-	if Learners != nil {
-		inspection.method = "wavetank.Learners"
-		*(*C.uint64_t)(unsafe.Add(unsafe.Pointer(to), C.sizeof_wt_state)) = bitsOf(Learners(h.server))
-	}
-}
-
-func bitsOf(servers []int) (set C.uint64_t) {
-	for _, id := range servers {
-		set |= 1 << (id - 1)
-	}
-	return set
-}
 
 // A process may simulate several runs, one after the other. Goroutines that are left of the previous
 // run must not disturb the next one. So their timers end, and they wait forever.
@@ -373,20 +320,19 @@ func beginRun(host *C.wt_host) {
 	virtualForgetTimers()
 	calls, remarks = 0, nil
 	virtualClaim, virtualRelease = claimLock, releaseLock
-	directory = runDirectory{firstPassed: map[uint64]uint64{}}
-	if OwnSocketsAndFiles {
-		virtualAssembly = func() { notSimulated("makes a system call in assembly code") }
-	}
+	directory = runDirectory{firstPassed: map[uint64]uint64{}, firstWalls: map[int]int64{}}
+	virtualAssembly = func() { notSimulated("makes a system call in assembly code") }
 	if ShowsOnlyApplied {
 		virtualHolders = map[*sync.Mutex][3]uintptr{}
 	}
 	if BeginRun != nil {
 		BeginRun()
 	}
+	noteFirstGlobals()
 	if ElectionTimeoutMin != 0 {
 		timeout, ownTimeout = int64(host.election_timeout_min), int64(ElectionTimeoutMin)
 	}
-	faketime, virtualWall, wallOfTurn = epoch, epoch, 0
+	resetClock(time.Duration(host.heartbeat_interval))
 	runSeed = uint64(C.wt_random(host))
 	seedMathRand(int64(runSeed >> 1))
 }

@@ -60,7 +60,8 @@ var all cluster
 
 func init() {
 	wavetank.BeginRun = func() {
-		resetGlobals()
+		wavetank.SharesGlobals = !Year.Processes
+		wavetank.ResetGlobals() // a counter among them would make the repetition of a run differ
 		all = cluster{servers: map[int]*Server{}, saves: map[int][]save{}, erasers: map[int]string{},
 			votes: map[int][]vote{}, leaders: map[int]int{}, terms: map[Command]int{}, commands: map[int]Command{},
 			snapshots: map[int][]byte{}}
@@ -116,7 +117,6 @@ func New(host *wavetank.Host) *Server {
 }
 
 func (s *Server) fail(format string, values ...interface{}) {
-	watchGlobals()
 	s.host.Fail("breaks a rule of the course: " + fmt.Sprintf(format, values...))
 }
 
@@ -264,7 +264,6 @@ func (s *Server) OnSnapshot(applied int, index int, claimed int) {
 
 // Watch calls GetState, and judges its results. It returns the term that the server must keep in a crash.
 func (s *Server) Watch(getState func() (int, bool)) (int, bool) {
-	watchGlobals()
 	// GetState may start a timer, whose event must not lead to the next GetState.
 	now := time.Since(programStart)
 	if now < s.nextWatch && len(s.foreign) == 0 && s.spoken == 0 {

@@ -29,7 +29,6 @@ type need struct {
 const nothingSaved = "nothing was ever saved (lab 3C); until then, run before_3c.textproto, which has no crashes"
 
 func list() []wavetank.Check {
-	watchGlobals()
 	seen := all.seen
 	check := func(what string, needs ...need) wavetank.Check {
 		for _, each := range append([]need{{!seen.isAlone, "a cluster of one server does not run your code"}}, needs...) {

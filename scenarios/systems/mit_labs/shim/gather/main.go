@@ -30,6 +30,9 @@ func read(path string) string {
 	return strings.TrimPrefix(string(text), "\ufeff")
 }
 
+// The kit for Go neither watches nor resets the global variables of a file that begins with this.
+const sharedMark = "//wavetank:shared\n"
+
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) != 4 {
@@ -39,13 +42,13 @@ func main() {
 	// Stacks leave out the files of this folder.
 	add := func(from string, to string, replacements ...string) {
 		text := strings.NewReplacer(replacements...).Replace(read(filepath.Join(shim, from)))
-		write(filepath.Join(src, to), "//line /wavetank/tester/"+from+":1\n"+text)
+		write(filepath.Join(src, to), sharedMark+"//line /wavetank/tester/"+from+":1\n"+text)
 	}
 	solution := readSolution(raft, shim)
 	packages := newPackages(raft, src, solution.hasAPI)
 	packages.watchesOwn = solution.hasProcesses(raft)
 	packages.copy(raft, "course/raft", solution.files)
-	for _, name := range []string{"checks", "disks", "evidence", "globals", "pauses", "votes"} {
+	for _, name := range []string{"checks", "disks", "evidence", "pauses", "votes"} {
 		add("checks/"+name+".go", "course/checks/"+name+".go")
 	}
 	write(filepath.Join(src, "course/checks/solution.go"), fmt.Sprintf(

@@ -169,7 +169,12 @@ func (p *packages) follow(name string, importer string) string {
 func (p *packages) copy(folder string, name string, files []*file) {
 	p.copied[name] = true
 	name = strings.ReplaceAll(name, "/internal", "/internal_")
-	to := filepath.Join(p.src, name)
+	to, mark := filepath.Join(p.src, name), sharedMark
+	root, _ := moduleOf(p.raft)
+	if isOwn := root != "" && strings.HasPrefix(folder, root+"/") && !strings.Contains(folder, "/vendor/"); folder == p.raft ||
+		isOwn && p.watchesOwn {
+		mark = ""
+	}
 	for _, f := range files {
 		text := string(f.text)
 		for i := len(f.tree.Imports) - 1; i >= 0; i-- {
@@ -178,12 +183,7 @@ func (p *packages) copy(folder string, name string, files []*file) {
 		}
 		// Errors and stacks then name the original.
 		write(filepath.Join(to, strings.Replace(filepath.Base(f.path), "_test.go", "_test_.go", 1)),
-			"//line "+f.path+":1\n"+importComment.ReplaceAllString(text, "$1"))
-	}
-	root, _ := moduleOf(p.raft)
-	if isOwn := root != "" && strings.HasPrefix(folder, root+"/") && !strings.Contains(folder, "/vendor/"); len(files) > 0 &&
-		(folder == p.raft || isOwn && p.watchesOwn) {
-		write(filepath.Join(to, "wavetank_globals.go"), listOfGlobals(files))
+			mark+"//line "+f.path+":1\n"+importComment.ReplaceAllString(text, "$1"))
 	}
 	listed, _ := build.ImportDir(folder, 0)
 	for _, patterns := range [][]string{listed.SFiles, listed.HFiles, listed.CFiles, listed.EmbedPatterns} {

@@ -2,7 +2,6 @@
 package main
 
 import (
-	"fmt"
 	"go/ast"
 	"go/build"
 	"go/parser"
@@ -173,21 +172,4 @@ func (f *file) only(kept map[*declaration]bool) *file {
 	rest, err := parse(f.path, string(f.text))
 	check(err)
 	return rest
-}
-
-// A file for the package of these files, which tells the checks of its variables.
-func listOfGlobals(files []*file) string {
-	calls := ""
-	for _, f := range files {
-		for _, declaration := range f.tree.Decls {
-			group, ok := declaration.(*ast.GenDecl)
-			for _, name := range namesOf(declaration) {
-				if ok && group.Tok == token.VAR && name != "_" {
-					calls += fmt.Sprintf("wavetankAdd(%q, &%s); ", name+" ("+filepath.Base(f.path)+")", name)
-				}
-			}
-		}
-	}
-	return "package " + files[0].tree.Name.Name + `; import wavetankChecks "course/checks"; ` +
-		"var wavetankAdd = wavetankChecks.AddGlobal; func init() { " + calls + "}"
 }

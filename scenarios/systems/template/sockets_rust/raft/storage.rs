@@ -50,6 +50,8 @@ impl Storage {
             sound = bytes.len() - rest.len();
         }
         log.set_len(sound as u64).await?; // a crash may have torn the last record
+        // After a failed sync, Linux may show data that no later sync stores. So it is written again.
+        write(&mut OpenOptions::new().write(true).open(folder.join("log")).await?, &bytes[..sound]).await?;
         log.sync_all().await?;
         // A new name is durable when its folder is synced.
         sync_folder(folder).await?;

@@ -1,0 +1,15 @@
+if(NOT wavetank_IS_TOP_LEVEL)
+    return()
+endif()
+# For --system: systems/example_server.textproto.
+set(server ${PROJECT_BINARY_DIR}/systems/example_server)
+add_custom_command(OUTPUT ${server} COMMAND cc -O2 -Wall -Wextra -o ${server} ${CMAKE_CURRENT_SOURCE_DIR}/server.c
+    DEPENDS server.c COMMENT "Building example_server" VERBATIM)
+add_custom_target(example_server ALL DEPENDS ${server})
+file(GENERATE OUTPUT ${server}.textproto CONTENT
+     "story: \"The example.\" executable { command: \"'${server}' {id} {peers} {dir} {heartbeat_ms} {election_ms}\" read: \"${server}\" }\n")
+
+foreach(part example bugs saved mistakes project)
+    add_test(NAME executable_${part}
+             COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/executable_test.sh ${part} $<TARGET_FILE:wavetank>)
+endforeach()

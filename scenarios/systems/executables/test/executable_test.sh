@@ -1,0 +1,117 @@
+#!/usr/bin/env bash
+# usage: executable_test.sh PART WAVETANK. Tests --exec with the example in C.
+set -euo pipefail
+part=$1 program=$(realpath "$2")
+examples=$(cd "$(dirname "$0")/.." && pwd)
+# shellcheck source=tools/wavetank/test/expect.sh
+source "$examples/../../../tools/wavetank/test/expect.sh"
+folder=$(mktemp -d)
+trap 'rm -rf "$folder"' EXIT
+mkdir "$folder/project"
+cd "$folder/project"
+echo 'story: "Nothing goes wrong." duration: "1s"' >calm.textproto
+cp "$examples/power_cuts.textproto" .
+words='{id} {peers} {dir} {heartbeat_ms} {election_ms}'
+
+# server NAME [SED SCRIPT]: builds a changed example.
+server() { sed "${2:-}" "$examples/server.c" | cc -O1 -w -x c -o "$1" -; }
+
+part_example() {
+    server good
+    ends 0 run --swarm --seeds 1..8 -j 1 --exec "./good $words"
+    ends 0 run power_cuts.textproto --check-determinism --details --exec "./good $words"
+    says 'votes'
+    echo "story: 'The example.' executable { command: './good $words' }" >system.textproto
+    ends 0 run --swarm --seed 1 --system system.textproto
+    says 'write an adapter'
+    is_silent_on 'wavetank_(look|entry|order)|wt_apply|library'
+    ends 0 run power_cuts.textproto --exec "./good $words" --upgrade "NEW=1 ./good $words"
+    ends 0 measure calm.textproto --seeds 1..2 -j 1 --exec "./good $words"
+    says 'executable'
+    # It prints its new term long before that is durable, which a log may do.
+    server early 's/^        report();//; s/^        make_durable();/if (unwritten.size) { fprintf(stderr, "%s in %ld\\n", role == LEADER ? "leader" : "follower", current_term); usleep(20000); } &/'
+    ends 0 run --swarm --seeds 1..8 -j 1 --exec "./early $words" --status '{role} in {term}'
+}
+
+part_bugs() {
+    server forgetful '/fdatasync(log_file)/d'
+    ends 1 run power_cuts.textproto --seeds 1..10 -j 1 --stop-on-failure --exec "./forgetful $words"
+    says "loses writes to 'log'"
+    server nameless '/fsync of the folder/d'
+    ends 1 run power_cuts.textproto --seeds 1..16 -j 1 --stop-on-failure --exec "./nameless $words"
+    ends 0 run power_cuts.textproto --seeds 1..4 -j 1 --exec "WAVETANK_FILE_SYSTEM=ext4 ./nameless $words"
+    server crashing 's/^    put_entry(0, 0, "");/& if (lseek(log_file, 0, SEEK_END) > 0) check(0, "old log");/'
+    ends 1 run power_cuts.textproto --exec "./crashing $words"
+    says 'old log'
+    says 'server . exits with status 1'
+    server throwing 's/^    replicate_to_all();/& if (last_index > 20) { fputs("TypeError: lost\\n    at f\\nRuntime v1\\n", stderr); exit(1); }/'
+    ends 1 run calm.textproto --exec "./throwing $words"
+    says 'crash.*: TypeError: lost'
+    # It also crashes in the trial run, but has served before.
+    server tired 's/^    replicate_to_all();/& if (last_index > 20) abort();/'
+    ends 1 run calm.textproto --exec "./tired $words"
+    says 'SIGABRT'
+    # In this scenario, none of its answers means anything. That is no proof of a bug.
+    server mumbling 's/^    struct text\* out = &links\[entry->link\].unsent;/& if (servers == 1) { add(out, "HM\\n"); return; }/'
+    ends 2 run calm.textproto --set servers=1 --exec "./mumbling $words"
+    says 'no answer was understood'
+    # Here only its values mean nothing.
+    server garbling 's/"VALUE %s/servers == 1 ? "GARBLED %s\\n" : &/'
+    ends 2 run calm.textproto --set servers=1 --exec "./garbling $words"
+    says "'GARBLED"
+    server only_writes 's/^    if (role != LEADER) {/if (*command == 67) { add(\&links[link].unsent, "WHAT\\n"); return; } &/'
+    ends 0 run calm.textproto --exec "./only_writes $words"
+    says 'does not answer compare-and-set.*WHAT'
+}
+
+part_saved() {
+    server mine '/fdatasync(log_file)/d'
+    ends 1 run power_cuts.textproto --seeds 1..10 -j 1 --stop-on-failure --exec "./mine $words" --out failures
+    says "--exec '\./mine \{id\}"
+    local failure=(failures/power_cuts-seed-*)
+    ends 1 run "${failure[0]}"
+    is_silent_on 'warning'
+    (cd .. && ends 64 run "project/${failure[0]}" && says 'first do cd .*/project')
+    server mine
+    ends 0 run "${failure[0]}"
+    says 'the real files that the servers read are not those'
+
+    # A file gets no folder outside the current one, not even through a link.
+    mkdir ../private
+    ln -s ../private link
+    for outside in ../private link; do
+        echo "story: 'Reads.' duration: '1s' executable { command: './mine $words' read: '$outside' }" >stranger.textproto
+        ends 64 run stranger.textproto
+        says "allow that with --read $outside"
+        ends 0 run stranger.textproto --read ../private
+        says "--exec '\./mine"
+    done
+}
+
+part_mistakes() {
+    server good
+    refused() {
+        ends 64 run calm.textproto "${@:2}"
+        says "$1"
+    }
+    refused 'server 1 does not start' --exec ./missing
+    refused 'usage: server ID' --exec ./good
+    refused '\{peer\} is no placeholder' --exec './good {peer}'
+    refused 'no shell runs it' --exec "./good $words > log"
+    refused 'no server listens on its port' --exec "./good $words" --client line:1
+    refused 'is no protocol' --exec "./good $words" --client grpc:1
+    refused 'needs --exec' --client line:1
+    refused 'cannot be used together|exclude|not both' --exec ./good --system lib.so
+    server chatty 's/"OK"/"stored"/'
+    refused "no answer to a write is understood; the server has said 'stored'" --exec "./chatty $words"
+    server silent 's/^        report();//'
+    refused 'no pattern shows the leader' --exec "./silent $words" --status 'became {role} at term {term}'
+}
+
+part_project() {
+    ends 0 new system --language executable mine
+    make -C mine test >out 2>err || fail "make test"
+    says PASS
+}
+
+"part_$part"

@@ -1,0 +1,173 @@
+// All servers share the global variables, which real servers do not. Once a server has changed one that the program
+// reads, a failure may be no bug, so it becomes UNKNOWN. ../../globals finds the variables of the user's own packages.
+package wavetank
+
+import (
+	"hash/crc64"
+	"math"
+	"reflect"
+	"regexp"
+	"sync"
+	"unsafe"
+)
+
+// SharesGlobals declares that the real servers share their global variables, too, because they run in one process.
+var SharesGlobals bool
+
+type global struct {
+	name    string
+	value   reflect.Value
+	isRead  bool          // other than for a log
+	first   reflect.Value // see ResetGlobals
+	content uint64        // before the first run
+}
+
+var (
+	globals       []*global
+	knowsContents bool
+	valuesHashed  uint64
+	nextWatch     uint64 // a turn
+)
+
+// AddGlobal is called by code that build.sh generates.
+func AddGlobal(name string, pointer interface{}, isRead bool) {
+	globals = append(globals, &global{name: name, value: reflect.ValueOf(pointer).Elem(), isRead: isRead})
+}
+
+// ResetGlobals is for BeginRun. It gives each global variable of the user's packages the value that it had before the
+// first run, and empties the maps that were empty. It leaves the values behind other pointers as they are.
+func ResetGlobals() {
+	for _, g := range globals {
+		if !g.first.IsValid() {
+			g.first = reflect.New(g.value.Type()).Elem()
+			g.first.Set(g.value)
+		}
+		g.value.Set(g.first)
+		if g.value.Kind() == reflect.Map && !g.value.IsNil() && g.value.Len() == 0 {
+			g.value.Set(reflect.MakeMap(g.value.Type()))
+		}
+	}
+}
+
+func noteFirstGlobals() {
+	for _, g := range globals {
+		if !knowsContents && g.isRead && !SharesGlobals {
+			g.content = contentOf(g.value, depthMax)
+		}
+	}
+	knowsContents, nextWatch = true, 0
+}
+
+const separateGlobals = "servers with separate global variables"
+
+// A change may be undone later, and a run may end without a call of the kit. Large tables are looked at less often.
+func watchGlobalsNowAndThen() {
+	if calls >= nextWatch {
+		valuesHashed = 0
+		watchGlobals()
+		nextWatch = calls + 1 + valuesHashed/4
+	}
+}
+
+func watchGlobals() {
+	if SharesGlobals || !knowsContents || hasRemark(separateGlobals) {
+		return
+	}
+	for _, g := range globals {
+		if g.isRead && (g.value.Kind() == reflect.Chan && !g.value.IsNil() || contentOf(g.value, depthMax) != g.content) {
+			Doubt(Check{separateGlobals, "the servers change the global variable " + g.name + ", which they share here. " +
+				"Move it into the struct of a server. If sharing does no harm, mark it with //wavetank:shared"})
+			return
+		}
+	}
+}
+
+// A global mutex does harm only if one server waits for another one.
+func (h *Host) doubtSharedLock(lock *sync.Mutex, isShared bool) {
+	for i := 0; i < len(claims) && !SharesGlobals; i++ {
+		c := &claims[i]
+		if c.lock != lock || c.isShared && isShared {
+			continue
+		}
+		if c.host != nil && c.host != h && !hasRemark(separateGlobals) {
+			hook := virtualClaim
+			virtualClaim = nil // the message may need locks
+			Doubt(Check{separateGlobals, caller() + " waits for " + nameOfLock(lock) + ", which another server holds. " +
+				"Give each server a mutex of its own"})
+			virtualClaim = hook
+		}
+		return
+	}
+}
+
+func nameOfLock(lock *sync.Mutex) string {
+	for _, g := range globals {
+		if uintptr(unsafe.Pointer(lock))-g.value.UnsafeAddr() < g.value.Type().Size() ||
+			g.value.Kind() == reflect.Ptr && uintptr(unsafe.Pointer(lock))-g.value.Pointer() < g.value.Type().Elem().Size() {
+			return "the mutex of the global variable " + g.name
+		}
+	}
+	return "a global mutex"
+}
+
+const depthMax = 8
+
+// What a Raft does cannot depend on changes in the values of these types, or only by chance. The kit gives each server
+// its own copy of an http.Transport.
+var harmlessTypes = regexp.MustCompile(`^(log|log/slog|os|regexp|math/rand|math/rand/v2|reflect|expvar|\w+/template|encoding/\w+)\.\w+$|` +
+	`^(sync\.(Pool|Mutex|RWMutex)|time\.Location|net/http\.Transport)$|(?i:logger\w*$|metric)|` +
+	`/(zap|zapcore|logrus|zerolog|go-hclog|glog|klog|prometheus|go.opentelemetry.io|protobuf|go-msgpack|codec)[./]`)
+
+var isHarmlessType = map[reflect.Type]bool{}
+
+func isHarmless(of reflect.Type) bool {
+	harmless, isKnown := isHarmlessType[of]
+	if !isKnown {
+		named := of
+		if named.Kind() == reflect.Ptr {
+			named = named.Elem()
+		}
+		harmless = named.Name() != "" && harmlessTypes.MatchString(named.PkgPath()+"."+named.Name())
+		isHarmlessType[of] = harmless
+	}
+	return harmless
+}
+
+var sums = crc64.MakeTable(crc64.ISO)
+
+// A hash of all that the value holds, or points to.
+func contentOf(value reflect.Value, depth int) (sum uint64) {
+	if valuesHashed++; !value.IsValid() || depth == 0 || isHarmless(value.Type()) {
+		return 0
+	}
+	add := func(part reflect.Value) { sum = sum*1099511628211 + contentOf(part, depth-1) + 1 }
+	switch kind := value.Kind(); {
+	case kind == reflect.Bool && value.Bool():
+		return 1
+	case value.CanInt():
+		return uint64(value.Int())
+	case value.CanUint():
+		return value.Uint()
+	case value.CanFloat():
+		return math.Float64bits(value.Float())
+	case kind == reflect.String:
+		return crc64.Update(uint64(value.Len()), sums, []byte(value.String()))
+	case kind == reflect.Func || kind == reflect.Chan || kind == reflect.UnsafePointer:
+		return uint64(value.Pointer())
+	case (kind == reflect.Ptr || kind == reflect.Interface) && !value.IsNil():
+		add(value.Elem())
+	case kind == reflect.Struct:
+		for i := 0; i < value.NumField(); i++ {
+			add(value.Field(i))
+		}
+	case kind == reflect.Slice || kind == reflect.Array:
+		for i := 0; i < value.Len(); i++ {
+			add(value.Index(i))
+		}
+	case kind == reflect.Map:
+		for each := value.MapRange(); each.Next(); {
+			sum += (2*contentOf(each.Key(), depth-1) + 1) * (contentOf(each.Value(), depth-1)*1099511628211 + 1)
+		}
+	}
+	return sum
+}

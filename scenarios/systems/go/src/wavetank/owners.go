@@ -1,0 +1,271 @@
+// Who owns the state of a server. A mutex or a goroutine that takes part in each change of term, role, last index and
+// commit index is taken for its owner. The state may be half changed while such a mutex is locked, and while such a
+// goroutine waits elsewhere than in its loop for new work.
+package wavetank
+
+import (
+	"sync"
+	"unsafe"
+)
+
+//go:linkname virtualOnWait runtime.virtualOnWait
+var virtualOnWait func(cases, depth int)
+
+//go:linkname virtualRoutine runtime.virtualRoutine
+func virtualRoutine() *unsafe.Pointer
+
+//go:linkname virtualEndRoutine runtime.virtualEndRoutine
+func virtualEndRoutine()
+
+//go:linkname virtualIsPanicking runtime.virtualIsPanicking
+func virtualIsPanicking() bool
+
+// What the kit knows of a goroutine.
+type routine struct {
+	hasEnded bool // the runtime sets the first byte, so this must be the first member
+
+	ranBefore  int // the number of the first look since it ran last
+	lastChange int // the number of the last change in which it took part
+	ownership
+
+	awaited      *sync.Mutex // if its present wait is for that
+	cases, depth int         // of its present wait; see overlay/added/runtime/virtual_waits.go.in
+	isInKit      bool        // the next wait is one of the kit
+	leastDepth   int         // of all its waits
+	loopDepths   uint64      // further depths at which it waits for new work, as bits
+	awayDepth    int         // the least one since it was in its loop
+	waitsAway    int         // at that depth, and not for a sync
+	isBetween    bool        // it waits only so that Wavetank can look
+	unseenJobs   int         // that it has finished while the state was hidden
+}
+
+type ownership struct {
+	changes    int   // in which it has taken part, in a row
+	hidesSince int64 // 0 if it hides nothing
+}
+
+type owningMutex struct {
+	lock *sync.Mutex
+	ownership
+}
+
+// Of one server.
+type owners struct {
+	looks, changes int
+	ran            []*routine    // since the last look
+	released       []*sync.Mutex // since the last look
+	routines       []*routine    // these two have taken part in the last change
+	mutexes        []owningMutex
+}
+
+const (
+	changesOfOwner = 4 // in a row. Before a server has made so many, all but its first one are enough
+	waitsOfJobMax  = 8 // a goroutine that waits more often at one depth is in another loop
+	releasedKept   = 64
+)
+
+func (h *Host) switchOwners() {
+	if virtualOnWait = nil; !h.isWholeDuringSyncs() {
+		virtualOnWait = noteWait
+	}
+}
+
+// Returns nil if owners do not matter.
+func (h *Host) runningRoutine() *routine {
+	if h == nil || virtualOnWait == nil || h.isInspected {
+		return nil
+	}
+	slot := virtualRoutine()
+	if *slot == nil {
+		*slot = unsafe.Pointer(&routine{ranBefore: -1})
+	}
+	r := (*routine)(*slot)
+	if r.ranBefore != h.owners.looks {
+		r.ranBefore, h.owners.ran = h.owners.looks, append(h.owners.ran, r)
+	}
+	return r
+}
+
+// Waits for something of the kit, such as a sync. That is never a wait for new work.
+func awaitKit(signal chan bool) bool {
+	if r := Own().runningRoutine(); r != nil && !r.isInKit {
+		r.isInKit, r.cases = true, 0
+		defer func() { r.isInKit = false }()
+	}
+	return <-signal
+}
+
+func noteWait(cases, depth int) {
+	h := Own()
+	r := h.runningRoutine()
+	if r == nil {
+		return
+	}
+	if r.awaited = nil; r.isInKit {
+		return
+	}
+	r.cases, r.depth = cases, depth
+	if cases > 0 && (r.leastDepth == 0 || depth < r.leastDepth) {
+		r.leastDepth = depth
+	}
+	if r.hidesSince == 0 {
+		return
+	}
+	if !h.awaitsWork(r) {
+		r.noteWaitAway()
+		return
+	}
+	// It may find its next job at once. Then Wavetank gets a look at the state before every second one.
+	r.awayDepth = 0
+	if r.unseenJobs++; r.unseenJobs > 1 && mayAwaitTurn() {
+		h.awaitLook(true)
+	}
+}
+
+func (r *routine) noteWaitAway() {
+	if r.cases > 0 && (r.awayDepth == 0 || r.depth < r.awayDepth) {
+		r.awayDepth, r.waitsAway = r.depth, 0
+	}
+	if r.cases > 0 && r.depth == r.awayDepth {
+		if r.waitsAway++; r.waitsAway > waitsOfJobMax {
+			r.loopDepths |= 1 << (r.depth % 64)
+		}
+	}
+}
+
+// Returns after Wavetank's next look at this server. `isBetweenJobs` says that the caller has finished its change.
+func (h *Host) awaitLook(isBetweenJobs bool) {
+	h.wait()
+	if r := h.runningRoutine(); r != nil {
+		r.isBetween = isBetweenJobs
+		defer func() { r.isBetween = false }()
+	}
+	h.awaitNextTurn()
+}
+
+// A goroutine that panics has not finished its change, and its process would end before another one runs.
+func mayAwaitTurn() bool { return !virtualNeedsThread() && !virtualIsPanicking() }
+
+// A select with two cases may also wait for a sync or for the end of the server.
+func (h *Host) awaitsWork(r *routine) bool {
+	return r.cases > 2 || r.cases == 2 && len(h.syncs) == 0 ||
+		r.cases > 0 && (r.depth <= r.leastDepth || r.loopDepths>>(r.depth%64)&1 != 0)
+}
+
+func (o *owners) noteRelease(lock *sync.Mutex) {
+	for i := range o.mutexes {
+		if o.mutexes[i].lock == lock {
+			o.mutexes[i].hidesSince = 0
+		}
+	}
+	o.noteUse(lock)
+}
+
+func (o *owners) noteUse(lock *sync.Mutex) {
+	for _, each := range o.released {
+		if each == lock {
+			return
+		}
+	}
+	if len(o.released) < releasedKept || o.mutexOf(lock) != nil {
+		o.released = append(o.released, lock)
+	}
+}
+
+func (o *owners) mutexOf(lock *sync.Mutex) *owningMutex {
+	for i := range o.mutexes {
+		if o.mutexes[i].lock == lock {
+			return &o.mutexes[i]
+		}
+	}
+	return nil
+}
+
+// The first look shows what Start has done, which says nothing about later changes.
+func (h *Host) noteLook(hasChanged bool) {
+	o := &h.owners
+	if hasChanged && o.looks > 0 && virtualOnWait != nil {
+		h.noteChange()
+	}
+	o.looks, o.ran, o.released = o.looks+1, o.ran[:0], o.released[:0]
+}
+
+func (h *Host) noteChange() {
+	o := &h.owners
+	for i := range claims {
+		if c := &claims[i]; c.host == h && c.routine != nil && c.routine.ranBefore == o.looks && c.routine.awaited != c.lock {
+			o.noteUse(c.lock)
+		}
+	}
+	mutexes := make([]owningMutex, len(o.released))
+	for i, lock := range o.released {
+		if before := o.mutexOf(lock); before != nil {
+			mutexes[i] = *before
+		}
+		mutexes[i].lock = lock
+		mutexes[i].changes++
+	}
+	for _, r := range o.ran {
+		if r.lastChange != o.changes {
+			r.ownership = ownership{}
+		}
+		r.lastChange, r.changes = o.changes+1, r.changes+1
+	}
+	for _, r := range o.routines {
+		if r.lastChange == o.changes {
+			r.hidesSince = 0
+		}
+	}
+	o.changes, o.mutexes, o.routines, o.ran = o.changes+1, mutexes, o.ran, o.routines
+}
+
+func (o *owners) isOwner(of *ownership) bool {
+	return of.changes >= changesOfOwner || of.changes >= o.changes-1
+}
+
+// The kit may be wrong about an owner, which then must not hide the state for ever. It trusts an owner for longer if
+// that has taken part in more changes.
+func (h *Host) stillHides(owner *ownership) bool {
+	if owner.hidesSince == 0 {
+		owner.hidesSince = turnTime
+	}
+	return h.waitsFor(owner.hidesSince, int64(1+owner.changes)*scaled(h.ElectionTimeoutMin))
+}
+
+// Whether a sync is under way, or has ended less than this time ago, or `since` is that recent.
+func (h *Host) waitsFor(since, patience int64) bool {
+	if len(h.syncs) > 0 {
+		return true
+	}
+	if h.syncedAt > since {
+		since = h.syncedAt
+	}
+	if turnTime >= since+patience {
+		return false
+	}
+	h.hiddenUntil = least(h.hiddenUntil, since+patience)
+	return true
+}
+
+func (o *owners) isOwningMutex(lock *sync.Mutex) bool {
+	mutex := o.mutexOf(lock)
+	return mutex != nil && o.isOwner(&mutex.ownership)
+}
+
+func (h *Host) hasBusyOwner() (isBusy bool) {
+	o := &h.owners
+	for _, r := range o.routines {
+		if r.hasEnded || !o.isOwner(&r.ownership) {
+			continue
+		}
+		if r.cases > 0 && r.depth == r.awayDepth && len(h.syncs) > 0 {
+			r.waitsAway = 0
+		}
+		if r.isBetween || h.awaitsWork(r) {
+			r.hidesSince, r.awayDepth, r.unseenJobs = 0, 0, 0
+		} else if h.stillHides(&r.ownership) {
+			isBusy = true
+		}
+	}
+	return isBusy || o.changes == 0 && len(h.syncs) > 0 && h.lockedSyncs == 0 && virtualOnWait != nil
+}

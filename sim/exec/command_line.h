@@ -1,0 +1,33 @@
+// Turns the command of --exec into the words of one server's process. No shell takes part.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/result.h"
+#include "core/system/wavetank_system.h"
+
+namespace wavetank {
+
+// Where a process sees the real directory in which Wavetank was started.
+inline constexpr std::string_view kProjectFolder = "/app";
+
+// Splits at blanks, with the quotes and backslashes of a POSIX shell. An operator such as `|` is
+// an error.
+Result<std::vector<std::string>> split_command(std::string_view command);
+
+// Replaces {id} and the other placeholders of docs/executables.md. It uses only the numbers of
+// `host`, and none of its functions.
+Result<std::string> with_placeholders(std::string_view text, const wt_host& host);
+
+struct CommandLine {
+    std::vector<std::string> words;        // not empty
+    std::vector<std::string> environment;  // NAME=value
+    bool relies_on_ext4 = false;           // it begins with WAVETANK_FILE_SYSTEM=ext4
+};
+// Other leading words NAME=value go to the environment, and ./ becomes the project's folder.
+Result<CommandLine> command_line_of(std::string_view command, const wt_host& host);
+
+}  // namespace wavetank

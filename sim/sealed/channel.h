@@ -1,0 +1,137 @@
+// The memory that a sealed process shares with Wavetank. The guest (guest/) is the part of Wavetank
+// inside that process, and the host is the part outside. Only one of the two runs at any time.
+//
+// A turn costs two switches between processes, so the guest collects notes until all its threads
+// wait, and the host leaves hints with which the guest answers the most frequent calls alone.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace wavetank::sealed {
+
+// The program has all addresses below kGuestAt. The guest chooses them, so they are the same in
+// each run, although the kernel chooses its own at random.
+inline constexpr uint64_t kProgramAt = 0x5555'5555'4000;
+inline constexpr uint64_t kHeapAt = 0x5600'0000'0000;
+inline constexpr uint64_t kMappingsEnd = 0x5d00'0000'0000;
+inline constexpr uint64_t kInterpreterAt = 0x5e00'0000'0000;
+inline constexpr uint64_t kStackEnd = 0x5f00'0000'0000;
+inline constexpr uint64_t kStackBytes = 8 << 20;
+inline constexpr uint64_t kGuestAt = 0x6800'0000'0000;  // also in CMakeLists.txt
+inline constexpr uint64_t kVdsoAt = kGuestAt + (uint64_t{1} << 32);
+inline constexpr uint64_t kChannelAt = kGuestAt + (uint64_t{2} << 32);
+inline constexpr uint64_t kPageBytes = 4096;
+
+constexpr uint64_t page_below(uint64_t address) {
+    return address & ~(kPageBytes - 1);
+}
+constexpr uint64_t page_above(uint64_t address) {
+    return page_below(address + kPageBytes - 1);
+}
+
+// The real descriptors of the guest. A byte in a pipe passes the turn.
+inline constexpr int kTurnIn = 0;
+inline constexpr int kTurnOut = 1;
+inline constexpr int kSocketForDescriptors = 2;
+
+inline constexpr int kThreadsMax = 1024;
+inline constexpr long kSlotBytes = 64 << 20;
+inline constexpr int64_t kNever = INT64_MAX;
+// The guest's clock may be so far ahead of its node's.
+inline constexpr int64_t kNanosAheadMax = 200'000;
+
+// Calls that Linux does not have.
+inline constexpr long kCallCpuid = -20;  // (leaf, subleaf); the four registers replace them
+
+// One call that the host carries out. Its data is in the bytes of the slot.
+struct Slot {
+    long number;
+    long arguments[6];
+    uint32_t pointers;  // a bit for each argument that is an offset into the bytes
+    long result;
+    bool has_waited;
+    bool may_be_cancelled;  // it waits, and has had no effect so far
+};
+
+struct GuestNote {
+    enum class Kind : int32_t {
+        Call,     // `subject` is a slot
+        Cancel,   // the same
+        Write,    // to the descriptor `subject`; `value` bytes follow, padded to 8
+        Consume,  // the program has read `value` bytes of the hint for the descriptor `subject`
+        Unmap,    // so many pages as `subject` of the simulated Linux's mapping at `value`
+    };
+    Kind kind;
+    int32_t subject;
+    int64_t value;
+    int64_t at;
+};
+
+// What the host knows about a descriptor. All zero: nothing.
+struct Hint {
+    int32_t room;       // a write of so many bytes succeeds
+    int32_t unread;     // so many bytes can be read,
+    int32_t unread_at;  // and are here in `read_ahead`
+    bool is_socket;     // send and recv are allowed
+    bool would_block;   // after them, a read returns EAGAIN
+    bool is_idle_epoll;
+};
+
+// What execve would do.
+struct Start {
+    struct Segment {
+        uint64_t address;
+        uint64_t file_offset;
+        uint64_t file_bytes;  // if it has any, the host sends the file's descriptor
+        uint64_t memory_bytes;
+        int protection;
+    };
+    Segment segments[32];
+    int segment_count;
+    uint64_t entry;
+    uint64_t stack_pointer;  // the bytes of slot 0 are the stack from here on
+    uint64_t seed;
+    int id;
+    uint64_t blocked_signals;
+    uint64_t ignored_signals;
+    int64_t busy_limit_micros;
+};
+
+enum class GuestState : int32_t { Lives, Exited, Signalled, NotSimulated, BusyLoop, Lost };
+
+struct Channel {
+    // The guest's clock, which its vDSO reads.
+    int64_t now;
+    int64_t wall_ahead;
+    int64_t clock_reads;  // since the last system call
+
+    // From the host.
+    int64_t node_now;
+    int32_t done_count;
+    int16_t done[kThreadsMax];  // slots whose calls have ended
+
+    // From the guest.
+    int64_t until;  // it needs a turn at this time, or when a call ends
+    GuestState state;
+    int32_t code;  // of Exited and Signalled
+    long note_bytes;
+    char deed[256];  // of NotSimulated and Lost
+
+    Hint hints[1024];
+    Slot slots[kThreadsMax];
+    Start start;
+    char read_ahead[256 << 10];
+    alignas(GuestNote) char notes[1 << 20];
+
+    char* bytes_of(int slot) { return reinterpret_cast<char*>(this) + (slot + 1) * kSlotBytes; }
+};
+// Only the pages that are used take memory.
+inline constexpr uint64_t kChannelBytes = uint64_t{kThreadsMax + 1} * kSlotBytes;
+static_assert(sizeof(Channel) <= kSlotBytes);
+
+constexpr long padded_to_notes(long bytes) {
+    return (bytes + 7) / 8 * 8;
+}
+
+}  // namespace wavetank::sealed

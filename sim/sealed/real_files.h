@@ -1,0 +1,78 @@
+// The real files that sealed processes may read: the machine's runtimes (/usr, /lib, /bin and their
+// settings in /etc), and the folders that the user names. Nothing here opens a file for writing.
+//
+// A process sees nothing of a file that would differ between machines with the same files: inode
+// numbers, owners and the order of a folder are made up.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/process/descriptor.h"
+
+namespace wavetank {
+
+// Where the simulated Linux has its disk.
+inline constexpr std::string_view kDiskFolder = "/data";
+
+// A folder or a single file. Both paths are absolute. It hides what the simulated Linux has there.
+struct ReadablePath {
+    std::string real;  // empty: `seen_as` lies in another readable folder, and is left out of it
+    std::string seen_as;
+};
+
+// All processes of a run share one.
+class RealFiles {
+ public:
+    explicit RealFiles(const std::vector<ReadablePath>& named);
+
+    // A hash of the content of each file that was opened so far, by the path that processes see.
+    std::map<std::string, uint64_t> digests() const;
+
+    // The rest is for the processes.
+
+    static constexpr std::string_view kDescriptorsFolder = "/proc/self/fd";
+
+    struct Node {
+        std::string path;
+        std::string real = {};    // empty: it is made up
+        std::string text = {};    // the target of a link, or the content of a made-up file
+        struct stat status = {};  // without a type if there is no such file
+        bool was_opened = false;
+
+        bool is(mode_t type) const { return (status.st_mode & S_IFMT) == type; }
+    };
+    struct Found {
+        Node* node = nullptr;  // null: the path is the simulated Linux's
+        long error = 0;        // negative: there is no such node; `node` is the last one on the way
+        std::string path = {};  // without "." and "..", and without the real links on its way
+        bool has_met_node = false;
+    };
+    // `path` is absolute. `program` is the target of /proc/self/exe.
+    Found find(std::string_view path, bool follows_last_link, const std::string& program);
+    // Requires a regular file. It is none if the machine refuses.
+    OwnedDescriptor open(Node& file);
+    // Requires a folder. They are sorted, and begin with "." and "..".
+    std::vector<std::string> names_in(const Node& folder);
+    // Null if the path is the simulated Linux's. Requires a path as `Found` has it.
+    Node* node_at(const std::string& path);
+    // True if the machine has a file at this path, and a process that looks for it probably needs
+    // it.
+    static bool is_withheld(const std::string& path);
+
+ private:
+    std::optional<std::string> real_path_of(const std::string& path) const;
+    std::optional<Node> make_node(const std::string& path) const;
+    std::string target_of_link(const Node& link) const;
+
+    std::vector<ReadablePath> named_;
+    std::map<std::string, std::optional<Node>> nodes_;
+};
+
+}  // namespace wavetank

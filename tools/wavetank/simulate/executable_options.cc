@@ -1,0 +1,51 @@
+#include "tools/wavetank/simulate/executable_options.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "sim/exec/command_line.h"
+
+namespace wavetank {
+namespace {
+
+// Who types the absolute path of a file into a command has named it. A file of a runtime is
+// readable anyway, and must keep its links.
+void allow_files_of(const std::string& command, std::vector<std::string>* folders) {
+    const Result<std::vector<std::string>> words = split_command(command);
+    if (!words.ok()) return;
+    for (const std::string& word : words.value()) {
+        const auto is_below = [&](const char* folder) { return word.starts_with(folder); };
+        std::error_code missing;
+        if (is_below("/") && std::filesystem::is_regular_file(word, missing) &&
+            std::ranges::none_of(std::array{"/usr/", "/bin/", "/sbin/", "/proc/"}, is_below) &&
+            std::ranges::count(*folders, word) == 0)
+            folders->push_back(word);
+    }
+}
+
+}  // namespace
+
+Result<Executable> read_executable(const Arguments& given) {
+    Executable executable{.command = option::kExec.text(given),
+                          .client = option::kClient.text(given),
+                          .client_command = option::kClientExec.text(given),
+                          .http = option::kHttp.all(given),
+                          .status = option::kStatus.all(given),
+                          .folders = option::kRead.all(given)};
+    if (!option::kExec.in(given)) {
+        for (const Option* other : std::array<const Option*, 4>{
+                 &option::kClient, &option::kClientExec, &option::kHttp, &option::kStatus}) {
+            if (other->in(given)) return Error{fmt::format("--{} needs --exec", other->name)};
+        }
+        return executable;
+    }
+    if (executable.command.empty()) return Error{"--exec: it names no program"};
+    for (const std::string& command :
+         {executable.command, executable.client_command, option::kUpgrade.text(given)})
+        allow_files_of(command, &executable.folders);
+    return executable;
+}
+
+}  // namespace wavetank
