@@ -76,12 +76,20 @@ time_t time_of_host(time_t* out) {
     return seconds;
 }
 int random_of_host() {
-    return static_cast<int>(draw() >> 33);
+    LinuxProcess* process = LinuxProcess::running;
+    const bool is_seeded = process != nullptr && process->salt_of_rand;
+    return static_cast<int>((is_seeded ? mix(++process->rand, 1) : draw()) >> 33);
 }
 long long_random_of_host() {
     return random_of_host();
 }
-void ignore_seed(unsigned) {}
+// Servers start at the same instant, so the time as a seed must not give them the same numbers.
+void seed_random(unsigned seed) {
+    LinuxProcess* process = LinuxProcess::running;
+    if (process == nullptr) return;
+    if (!process->salt_of_rand) process->salt_of_rand = draw();
+    process->rand = mix(*process->salt_of_rand, seed);
+}
 ssize_t getrandom_of_host(void* out, std::size_t size, unsigned) {
     fill_at_random(out, size);
     return static_cast<ssize_t>(size);
@@ -115,8 +123,8 @@ uintptr_t replacement_of(std::string_view name, bool only_clocks) {
         {"clock", address_of(ticks_of_host), true},
         {"rand", address_of(random_of_host)},
         {"random", address_of(long_random_of_host)},
-        {"srand", address_of(ignore_seed)},
-        {"srandom", address_of(ignore_seed)},
+        {"srand", address_of(seed_random)},
+        {"srandom", address_of(seed_random)},
         {"getrandom", address_of(getrandom_of_host)},
         {"getentropy", address_of(getentropy_of_host)},
         {"arc4random", address_of(word_of_host)},

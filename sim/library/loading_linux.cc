@@ -19,6 +19,8 @@ class LoadingLinux final : public LinuxHost, public LinuxPort {
  public:
     void begin() {
         process_.drop_streams(false);
+        process_.replaced_streams = {};
+        process_.salt_of_rand.reset();
         calls_.reset();
         files_.reset();
         LinuxProcess::running = &process_;

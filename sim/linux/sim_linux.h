@@ -2,7 +2,7 @@
 // folders, addressed by the numbers of their system calls. It never blocks, and knows no threads.
 //
 // Each call is simulated truly, or is harmless, or returns kCallNotSimulated. Only memory is
-// that of the real machine. The descriptors 0 to 2 cannot be changed.
+// that of the real machine. The descriptors 0 to 2 can be replaced, but not closed.
 #pragma once
 
 #include <linux/aio_abi.h>

@@ -39,6 +39,12 @@ using CallArguments = std::array<long, 6>;
 
 // Shorter than any real call, but a clock with microseconds shows it.
 constexpr Duration kTimeOfCall = microseconds(1);
+constexpr long kFirstHiddenDescriptor = 1000;
+#ifdef SYS_dup2
+constexpr long kDup2 = SYS_dup2;
+#else
+constexpr long kDup2 = SYS_dup3;
+#endif
 constexpr const char* kNeedsThreads =
     ". That is simulated only if the library exports wavetank_threads, in C++ as extern \"C\" "
     "(docs/threads.md)";
@@ -70,8 +76,34 @@ LinuxProcess& own_process() {
     end_as_unknown("a server " + deed + kNeedsThreads);
 }
 
+// What a library prints often depends on the environment, which must not change the run.
+bool prints(long number, const CallArguments& arguments) {
+    return (number == SYS_write || number == SYS_writev) &&
+           static_cast<uint32_t>(arguments[0]) <= STDERR_FILENO;
+}
+
+long perform(long number, const CallArguments& arguments);
+
+// All servers share the standard streams of the C library. So once a server has led one elsewhere,
+// it has no buffer. The runner still gets the output, because that has the reason of a crash.
+void follow_standard_streams(long number, const CallArguments& arguments) {
+    std::array<long, 3>& originals = own_process().replaced_streams;
+    const bool duplicates = number == kDup2 || number == SYS_dup3;
+    const auto descriptor = static_cast<uint32_t>(arguments[duplicates ? 1 : 0]);
+    if (descriptor > STDERR_FILENO) return;
+    if (duplicates && originals[descriptor] == 0) {
+        FILE* const stream = std::array{stdin, stdout, stderr}[descriptor];
+        std::fflush(stream);
+        std::setvbuf(stream, nullptr, _IONBF, 0);
+        originals[descriptor] = perform(SYS_fcntl, {descriptor, F_DUPFD, kFirstHiddenDescriptor});
+    } else if (prints(number, arguments) && originals[descriptor] != 0) {
+        perform(number, {originals[descriptor], arguments[1], arguments[2]});
+    }
+}
+
 // Returns the result, or a negative errno.
 long perform(long number, const CallArguments& arguments) {
+    follow_standard_streams(number, arguments);
     SystemCall call{number, arguments};
     const auto attempt = [&, &port = own_process().port] {
         const SystemCallTrap trap(false);
@@ -129,19 +161,13 @@ void before_system_call() {
     own_process().spend(kTimeOfCall);
 }
 
-// What a library prints often depends on the environment, which must not change the run.
-bool prints(long number, const CallArguments& arguments) {
-    return (number == SYS_write || number == SYS_writev) &&
-           static_cast<uint32_t>(arguments[0]) <= STDERR_FILENO;
-}
-
 // A call that the server's own code makes.
 long perform_for_server(long number, CallArguments arguments) {
     const auto [a, b, c, d, e, f] = arguments;
     if (const auto result = call_for_signals(number, arguments)) return *result;
-    // The server may have led its output to a file.
-    if (number == SYS_fsync &&
-        (static_cast<int>(a) == STDOUT_FILENO || static_cast<int>(a) == STDERR_FILENO))
+    // Whoever starts the server may have led its output to a file.
+    if (number == SYS_fsync && static_cast<uint32_t>(a) <= STDERR_FILENO &&
+        own_process().replaced_streams[static_cast<uint32_t>(a)] == 0)
         return 0;
     if (number == SYS_clock_nanosleep && runs_threads())
         return -replaced<int(long, long, long)>("clock_nanosleep")(a, b, c);
@@ -218,16 +244,18 @@ FILE* open_own_stream(const char* path, const char* mode) {
     before_system_call();
     return kept_stream(std::fopen(path, mode));
 }
-// All servers share these, so they stay as they are.
+// All servers share these, so only their descriptors change.
 bool is_standard(const FILE* stream) {
     return stream == stdin || stream == stdout || stream == stderr;
 }
-// The file for a standard stream is made, but what the server prints still goes to the runner.
+// If the file cannot be opened, its folder may exist on the real machine, so the stream stays.
 FILE* reopen_own_stream(const char* path, const char* mode, FILE* stream) {
     if (!is_standard(stream)) return std::freopen(path, mode, stream);
-    if (stream == stdin || path == nullptr || std::string_view(path).starts_with("/dev/"))
-        return stream;
-    if (FILE* file = std::fopen(path, mode)) std::fclose(file);
+    FILE* const file = path == nullptr ? nullptr : std::fopen(path, mode);
+    if (file == nullptr) return stream;
+    perform(SYS_dup3, {::fileno(file), ::fileno(stream)});
+    std::fclose(file);
+    std::clearerr(stream);
     return stream;
 }
 // The C library's lock of a stream excludes no simulated thread. It is needed if a write waits.
@@ -377,6 +405,7 @@ void add_system_calls(const Adder& add) {
     add(open_by_path, {"open", "open64", "__open_2", "__open64_2"});
     add(as_system_call<SYS_openat>, {"openat", "openat64"});
     add(as_system_call<SYS_close>, {"close"});
+    add(as_system_call<SYS_dup3>, {"dup3"});
     add(as_system_call<SYS_read>, {"read", "__read_chk"});
     add(as_system_call<SYS_write>, {"write"});
     add(as_system_call<SYS_readv>, {"readv"});
@@ -411,6 +440,7 @@ void add_system_calls(const Adder& add) {
     add(as_system_call<SYS_ppoll>, {"ppoll"});
     add(as_system_call<SYS_pselect6>, {"pselect"});
 #ifdef SYS_poll
+    add(as_system_call<SYS_dup2>, {"dup2"});
     add(as_system_call<SYS_poll>, {"poll", "__poll_chk"});
     add(as_system_call<SYS_select>, {"select"});
     add(as_system_call<SYS_rename>, {"rename"});
@@ -539,6 +569,7 @@ void reset_linux_calls() {
         std::fclose(each.stream);
         return true;
     });
+    for (FILE* stream : {stdin, stdout, stderr}) std::clearerr(stream);
     has_loaded_code = false;
     reset_signals();
 }

@@ -7,10 +7,12 @@
 
 #include <pthread.h>
 
+#include <array>
 #include <cstdint>
 #include <cstdio>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -56,6 +58,11 @@ struct LinuxProcess {
     AddressRange mappings;
     std::map<FILE*, pthread_mutex_t> stream_locks = {};  // its order has no effect
     bool has_mapped_file = false;
+    // By descriptor: a copy of what it was before the server replaced it; zero if it has not.
+    std::array<long, 3> replaced_streams = {};
+    // Of `rand`, once the server has called `srand`: its own part of each seed, and the state.
+    std::optional<uint64_t> salt_of_rand = {};
+    uint64_t rand = 0;
 
     // Of the library whose code runs, or of the machine on which it is loaded.
     static inline LinuxProcess* running = nullptr;

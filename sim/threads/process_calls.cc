@@ -149,6 +149,7 @@ int simulated_thread_id() {
 
 void add_process_calls(CallTable& table) {
     add_memory_calls(table);
+    add_calls_with_state(table);
     table.insert({
         {"getpid", address_of(simulated_process_id)},
         {"gettid", address_of(simulated_thread_id)},

@@ -85,12 +85,12 @@ uint64_t ThreadScheduler::draw(uint64_t bound) {
     return below(mix(options_.seed, ++draws_), bound);
 }
 
-SimThread& ThreadScheduler::spawn(std::function<void()> body) {
+SimThread& ThreadScheduler::spawn(std::function<void()> body, std::size_t stack_bytes) {
     SimThread& thread = threads_.try_emplace(threads_.end(), ++last_number_)->second;
     thread.number = last_number_;
     thread.body = std::move(body);
     thread.locals = new_locals();
-    thread.stack = stacks_.acquire();
+    thread.stack = stacks_.acquire(stack_bytes);
     thread.context = fcontext::make_fcontext(thread.stack.top(), thread.stack.size, Entry::enter);
     ready_.push_back(&thread);
     return thread;

@@ -149,7 +149,7 @@ class ThreadScheduler {
 
     // --- Called anywhere ---
 
-    SimThread& spawn(std::function<void()> body);
+    SimThread& spawn(std::function<void()> body, std::size_t stack_bytes = 0);
     // Null if there is none, or no longer.
     SimThread* find(int number);
     void forget(const SimThread& ended) { threads_.erase(ended.number); }

@@ -28,13 +28,21 @@ SimThread* thread_with(pthread_t id) {
     return scheduler().find(static_cast<int>(id));
 }
 
-int start_thread(pthread_t* id, bool detached, std::function<void()> body) {
+int start_thread(pthread_t* id, const pthread_attr_t* how, std::function<void()> body) {
+    int state = PTHREAD_CREATE_JOINABLE;
+    void* stack = nullptr;
+    std::size_t stack_bytes = 0;
+    if (how != nullptr) {
+        ::pthread_attr_getdetachstate(how, &state);
+        // If none was set, pthread_attr_getstacksize would give that of the real machine.
+        ::pthread_attr_getstack(how, &stack, &stack_bytes);
+    }
     ThreadScheduler& threads = scheduler();
     if (!threads.in_thread())
         end_process(threads, "wavetank_look or wavetank_entry starts a thread");
     if (threads.all().size() >= kThreadsMax) return EAGAIN;
-    SimThread& thread = threads.spawn(std::move(body));
-    thread.detached = detached;
+    SimThread& thread = threads.spawn(std::move(body), stack_bytes);
+    thread.detached = state == PTHREAD_CREATE_DETACHED;
     thread.blocked_signals = threads.self().blocked_signals;
     *id = id_of(thread);
     threads.switch_point("after starting a thread");
@@ -42,9 +50,7 @@ int start_thread(pthread_t* id, bool detached, std::function<void()> body) {
 }
 
 int create_thread(pthread_t* id, const pthread_attr_t* how, void* (*run)(void*), void* argument) {
-    int state = PTHREAD_CREATE_JOINABLE;
-    if (how != nullptr) ::pthread_attr_getdetachstate(how, &state);
-    return start_thread(id, state == PTHREAD_CREATE_DETACHED, [run, argument] {
+    return start_thread(id, how, [run, argument] {
         void* result = run(argument);
         scheduler().self().result = result;
     });
@@ -144,7 +150,7 @@ void* as_result(int number) {
     return reinterpret_cast<void*>(intptr_t{number});  // NOLINT(performance-no-int-to-ptr)
 }
 int create_c11_thread(pthread_t* id, int (*run)(void*), void* argument) {
-    return c11_result(start_thread(id, false, [run, argument] {
+    return c11_result(start_thread(id, nullptr, [run, argument] {
         void* result = as_result(run(argument));
         scheduler().self().result = result;
     }));

@@ -10,6 +10,7 @@
 
 #include "sim/linux/system_call.h"
 #include "sim/loader/relocations.h"
+#include "sim/threads/c_library_state.h"
 #include "sim/threads/linux_calls.h"
 #include "sim/threads/scheduler.h"
 #include "sim/threads/server_memory.h"
@@ -32,6 +33,7 @@ struct ThreadedProcess {
     ServerHeap heap_of_looks;
     ThreadScheduler threads;
     ProcessSignals signals;
+    CLibraryState c_library;
     struct Key {
         void (*destructor)(void*) = nullptr;
         bool in_use = false;
@@ -71,6 +73,7 @@ void destroy_locals();
 // Each file of calls adds its functions, under the names that they replace.
 using CallTable = std::map<std::string, uintptr_t, std::less<>>;
 void add_atomic_calls(CallTable& table);
+void add_calls_with_state(CallTable& table);
 void add_lock_calls(CallTable& table);
 void add_process_calls(CallTable& table);
 void add_thread_calls(CallTable& table);

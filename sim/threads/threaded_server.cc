@@ -92,6 +92,9 @@ class ThreadedServer::Running {
 
  private:
     static void set(ThreadedServer* server) {
+        for (ThreadedServer* each : {running_, server}) {
+            if (each != nullptr) each->process_.c_library.swap_globals();
+        }
         running_ = server;
         ThreadedProcess::running = server == nullptr ? nullptr : &server->process_;
     }

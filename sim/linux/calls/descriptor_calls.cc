@@ -233,7 +233,6 @@ long SimLinux::duplicate(const SystemCall& call) {
     const int target = call.integer(1);
     if (target == call.integer(0)) return call.number == SYS_dup2 ? target : -EINVAL;
     if (target < 0 || target >= kDescriptorsMax) return -EBADF;
-    if (target <= STDERR_FILENO) return target;
     if (file_at(target) != nullptr) descriptors_[static_cast<std::size_t>(target)] = {};
     return add(descriptors_[static_cast<uint32_t>(call.integer(0))].file,
                call.number == SYS_dup3 ? call.integer(2) : 0, target);

@@ -30,7 +30,7 @@ class Storage {
             std::string_view rest = bytes;
             if (!take(rest, term) || !take(rest, vote)) std::abort();
         }
-        log_file_ = open_file("/log", O_WRONLY | O_CREAT | O_APPEND);
+        log_file_ = open_file("/log", O_WRONLY | O_CREAT);
         const std::string bytes = read_file("/log");
         std::string_view rest = bytes;
         off_t sound = 0;
@@ -41,6 +41,9 @@ class Storage {
             log.insert(log.end(), record->entries.begin(), record->entries.end());
         }
         must(ftruncate(log_file_, sound));  // a crash may have torn the last record
+        // After a failed sync, Linux may show data that no later sync stores. So it is written again.
+        write_all(log_file_, std::string_view(bytes).substr(0, sound));
+        must(lseek(log_file_, 0, SEEK_END));
         must(fsync(log_file_));
         // A new name is durable when its folder is synced.
         sync_and_close(open_file("/.", O_RDONLY));

@@ -60,6 +60,44 @@ size_t wavetank_checks(const wt_check** checks) {
 static void log_to_file(void) {
     assert(freopen("err.log", "a", stderr) != NULL && fsync(fileno(stderr)) == 0);
     assert(rename("err.log", "err.log.1") == 0);
+    assert(dup2(open("out.log", O_WRONLY | O_CREAT, 0644), STDOUT_FILENO) == STDOUT_FILENO);
+    assert(fputs("error", stderr) >= 0 && printf("%d", 42) == 2 && fflush(stdout) == 0);
+    char bytes[16];
+    assert(wt_read(host, "err.log.1", 0, bytes, sizeof bytes) == 5);
+    assert(wt_read(host, "out.log", 0, bytes, sizeof bytes) == 2);
+    assert(!is("freopen_and_abort"));
+}
+
+static void repeat_numbers(void) {
+    srand(7);
+    const int first = rand();
+    srand(7);
+    assert(rand() == first && rand() != first);
+}
+
+static void* fill_stack(void* unused) {
+    volatile char bytes[20 << 20];
+    for (size_t i = sizeof bytes; i > 0; i -= 4096) bytes[i - 1] = 1;
+    return unused;
+}
+static void use_large_stack(void) {
+    pthread_t thread;
+    pthread_attr_t how;
+    assert(pthread_attr_init(&how) == 0 && pthread_attr_setstacksize(&how, 21 << 20) == 0);
+    assert(pthread_create(&thread, &how, fill_stack, NULL) == 0 && pthread_join(thread, NULL) == 0);
+}
+
+/* The other servers do the same while it sleeps. */
+static void keep_state_in_c_library(void) {
+    char id[16], text[32];
+    snprintf(id, sizeof id, "%u", host->id);
+    snprintf(text, sizeof text, "server %s", id);
+    char* words[] = {"server", "-i", id, NULL};
+    assert(getopt(3, words, "i:") == 'i' && getenv("ID") == NULL && setenv("ID", id, 1) == 0);
+    const struct tm* parts = gmtime(&(time_t){host->id});
+    assert(strtok(text, " ") == text && usleep(1000) == 0);
+    assert(optarg == id && strcmp(strtok(NULL, " "), id) == 0 && strcmp(getenv("ID"), id) == 0);
+    assert(parts->tm_sec == (int)host->id);
 }
 
 static void use_files(void) {
@@ -178,7 +216,10 @@ static void* act(void* unused) {
     pthread_t thread;
     if (is("files")) use_files();
     if (is("overwrite")) overwrite("precious");
-    if (is("freopen")) log_to_file();
+    if (is("freopen") || is("freopen_and_abort")) log_to_file();
+    if (is("srand")) repeat_numbers();
+    if (is("large_stack")) use_large_stack();
+    if (is("c_library")) keep_state_in_c_library(), sleep(1000);
     if (is("raise_handled")) signal(SIGUSR1, on_sigpipe), raise(SIGUSR1);
     if (is("raise_ignored")) signal(SIGPIPE, SIG_IGN), raise(SIGPIPE);
     if (is("raise_abort")) raise(SIGABRT);

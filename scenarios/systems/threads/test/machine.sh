@@ -51,6 +51,9 @@ for form in PLAIN THREADS; do
     gives 0 $form declarations
     is_unchanged
     gives 0 $form freopen
+    gives 1 $form freopen_and_abort
+    says "Assertion .*freopen_and_abort"
+    gives 0 $form srand
     for guard in handled ignored; do
         gives 2 $form raise_$guard
         says 'calls raise for the signal'
@@ -86,6 +89,12 @@ is_unchanged
 gives 0 THREADS rebuilds long
 gives 0 THREADS rebuilds_with_sync long
 gives 0 THREADS cancel
+gives 0 THREADS large_stack
+echo 'story: "x" duration: "1s" clients { count: 0 } liveness { owed: false }' >three.textproto
+gives 0 THREADS c_library three
+echo 'void _ZN6google8protobuf23ShutdownProtobufLibraryEv(void) {}' >protobuf.c
+cc -D_GNU_SOURCE -DGO -shared -fPIC -I "$root/core/system" "$here/machine.c" protobuf.c -o protobuf.so
+CASE=nothing ends 64 run plain.textproto --system ./protobuf.so && says 'its own Protobuf'
 gives 0 THREADS wall_clock set_back
 gives 1 THREADS keeps_lock
 says 'keeps a lock from 1 thread, and waits for a socket, pipe or timer, in wait_for_ever'
