@@ -123,7 +123,9 @@ void Tally::add_unmet(const Followed& each, std::vector<Requirement>* rows) cons
     // Further seeds may still show it.
     const bool is_undecided = options_.is_one_run || (has_failed_ && each.runs < kRunsForAnEffect);
     int number = 0;
-    for (const Unmet& unmet : each.unmet.all()) {
+    // One seed cannot be a sample.
+    const bool is_sample = !options_.is_one_seed && !options_.is_one_run && !has_failed_;
+    for (const Unmet& unmet : each.unmet.all(is_sample ? each.scenario.situations_min : 1)) {
         bool is_required = !is_undecided;
         if (unmet.kind == RequirementKind::Advice) {
             is_required = options_.requires_advice && !each.unmet.has_tested_elections();

@@ -52,6 +52,7 @@ class Tally {
         std::vector<KnownFailure> known = {};
         // The scenario whose limits are for this variant. The command does not run it itself.
         std::optional<uint32_t> variant_of = {};
+        uint64_t situations_min = 1;  // see SampleSetup
     };
     Tally(const Options& options, std::vector<Scenario> scenarios);
 

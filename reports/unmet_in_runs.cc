@@ -7,6 +7,7 @@
 #include <cstring>
 #include <utility>
 
+#include "core/base/text.h"
 #include "sim/record/evidence.h"
 
 namespace wavetank {
@@ -21,6 +22,10 @@ std::string rounds_words(const std::vector<uint32_t>& rounds) {
 
 void UnmetInRuns::add(const RunRecord& record) {
     if (!record.has_account || record.verdict() == Verdict::Unknown) return;
+    if (!record.unmet.empty() && record.unmet[0].key == kKeyOfMissedSituation) {
+        ++missed_[record.unmet[0].why];
+        return;
+    }
     const bool is_first = ++runs_ == 1;
     std::map<std::string, Unmet> still;
     for (const Unmet& unmet : record.unmet) {
@@ -50,13 +55,24 @@ void UnmetInRuns::add(const RunRecord& record) {
 }
 
 bool UnmetInRuns::may_be_chance() const {
+    if (runs_ == 0) return !missed_.empty();
     return std::ranges::any_of(unmet_, [](const auto& each) {
         return !each.second.is_unsupported && each.second.kind != RequirementKind::Advice;
     });
 }
 
-std::vector<Unmet> UnmetInRuns::all() const {
+std::vector<Unmet> UnmetInRuns::all(uint64_t situations_min) const {
     std::vector<Unmet> all;
+    if (runs_ < situations_min && !missed_.empty()) {
+        const auto& [why, runs] =
+            *std::ranges::max_element(missed_, {}, [](const auto& each) { return each.second; });
+        all.push_back(
+            {RequirementKind::OfStep, kKeyOfMissedSituation,
+             fmt::format("{} in {}; {} reached the situation of this file, and it needs {}; "
+                         "change the assumption, or put the bug back and shrink again",
+                         why, counted(runs, "run", "runs"), counted(runs_, "run has", "runs have"),
+                         situations_min)});
+    }
     for (const auto& [key, unmet] : unmet_) {
         all.push_back(unmet);
         const auto rounds = rounds_.find(key);

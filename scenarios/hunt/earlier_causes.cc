@@ -7,6 +7,7 @@
 #include "scenarios/run/saved_failures.h"
 #include "scenarios/run/workers/crash_place.h"
 #include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
 
 namespace wavetank {
 namespace {
@@ -36,6 +37,34 @@ bool was_corrected(Runner& runner, const KnownCause& known, const Step& step,
            runner.run({runner.engine(), setup, known.seed}).record.verdict() == Verdict::Pass;
 }
 
+// The run of `seed`, or if that passes, a failing one of the sample. Any change of the code may
+// have moved the failure to another seed.
+RunRecord first_failure(Runner& runner, const Setup& setup, uint64_t seed,
+                        const OneRunOptions& options) {
+    RunRecord record = runner.run({runner.engine(), setup, seed}, options).record;
+    uint64_t next = 0;
+    const auto goes_on = [&] {
+        return record.verdict() == Verdict::Pass && next < setup.sample.seeds;
+    };
+    const std::optional<Error> error =
+        runner.run_all({.next =
+                            [&] {
+                                return goes_on() ? std::optional(RunTask{0, ++next}) : std::nullopt;
+                            },
+                        .job =
+                            [&](const RunTask&) {
+                                return RunJob{setup, options};
+                            },
+                        .done =
+                            [&](RunOutcome made) {
+                                if (made.record.verdict() == Verdict::Fail)
+                                    record = std::move(made.record);
+                            }});
+    if (error || goes_on())
+        record.findings.push_back(limit_finding(RunEnd::Stopped, "interrupted"));
+    return record;
+}
+
 }  // namespace
 
 std::string EarlierCauses::stored_key(const RunRecord& failure) const {
@@ -60,8 +89,7 @@ EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results,
         if (!setup.ok() || (!origin.application.empty() && !runner.has_application())) continue;
         OneRunOptions options;
         if (origin.check_determinism) options.time_of_new_process = runner.options().timeout;
-        const RunRecord record =
-            runner.run({runner.engine(), setup.value(), known.file_seed}, options).record;
+        const RunRecord record = first_failure(runner, setup.value(), known.file_seed, options);
         if (record.verdict() == Verdict::Pass) earlier.passing.insert(known.cause);
         const Finding* finding = main_finding(record);
         if (record.verdict() != Verdict::Fail || finding == nullptr) continue;

@@ -26,8 +26,9 @@ CREATE TABLE IF NOT EXISTS searched (first INTEGER PRIMARY KEY, runs INTEGER);
 CREATE TABLE IF NOT EXISTS failures (scenario TEXT, seed INTEGER, cause TEXT, oracle TEXT,
                                      message TEXT, events INTEGER, PRIMARY KEY (scenario, seed));
 CREATE TABLE IF NOT EXISTS scenarios (cause TEXT PRIMARY KEY, name TEXT, seed INTEGER, text TEXT);
-CREATE TABLE IF NOT EXISTS problems (scenario TEXT, name TEXT, broken INTEGER, file TEXT,
-                                     message TEXT, PRIMARY KEY (scenario, name, broken));
+CREATE TABLE IF NOT EXISTS problems (scenario TEXT, name TEXT, outcome TEXT, file TEXT,
+                                     message TEXT, left_out INTEGER,
+                                     PRIMARY KEY (scenario, name, outcome));
 )";
 
 // SQLite takes the columns without a function from the row with the minimum.
@@ -98,10 +99,10 @@ bool HuntResults::add_failure(std::string_view cause, const RunRecord& record,
 }
 
 bool HuntResults::add_problem(const Requirement& row) {
-    return write("INSERT OR REPLACE INTO problems VALUES (?1, ?2, ?3, ?4, ?5)",
+    return write("INSERT OR REPLACE INTO problems VALUES (?1, ?2, ?3, ?4, ?5, ?6)",
                  std::string_view(row.scenario), std::string_view(row.name),
-                 int64_t{row.state == Requirement::State::Broken}, std::string_view(row.file),
-                 std::string_view(row.message));
+                 std::string_view(outcome_of(row)), std::string_view(row.file),
+                 std::string_view(row.message), int64_t{row.kind == RequirementKind::OfFile});
 }
 
 bool HuntResults::forget_problems(std::string_view scenario) {
@@ -111,9 +112,14 @@ bool HuntResults::forget_problems(std::string_view scenario) {
 std::vector<Requirement> HuntResults::problems() {
     std::vector<Requirement> all;
     read("SELECT * FROM problems ORDER BY 1, 2, 3", [&](const SqliteStatement& row) {
-        all.push_back({RequirementKind::OfSeed, std::string(row.bytes(0)),
-                       std::string(row.bytes(3)), std::string(row.bytes(1)),
-                       row.integer(2) != 0 ? Requirement::State::Broken : Requirement::State::Open,
+        using enum Requirement::State;
+        const std::string_view outcome = row.bytes(2);
+        all.push_back({row.integer(5) != 0 ? RequirementKind::OfFile : RequirementKind::OfSeed,
+                       std::string(row.bytes(0)), std::string(row.bytes(3)),
+                       std::string(row.bytes(1)),
+                       outcome == "fail"      ? Broken
+                       : outcome == "skipped" ? Waived
+                                              : Open,
                        std::string(row.bytes(4))});
     });
     return all;

@@ -35,7 +35,7 @@ class HuntResults {
     // `first` identifies the search. Runs with an unknown verdict do not count.
     bool add_runs(uint64_t first, uint64_t runs);
     bool add_failure(std::string_view cause, const RunRecord& record, const Finding& finding);
-    // For a later merge: what the last hunt of each scenario has left open or broken.
+    // For a later merge: what the last hunt of each scenario has left out, open or broken.
     bool add_problem(const Requirement& row);
     bool forget_problems(std::string_view scenario);
     std::vector<Requirement> problems();

@@ -185,6 +185,14 @@ bool is_edited(std::string_view text) {
     return origin.has_checksum() && origin.checksum() != checksum_of(text);
 }
 
+void read_sample(const Block& block, SampleSetup* sample) {
+    const bool has_seeds = block.given("seeds") && block.read("seeds", &sample->seeds);
+    if (block.read("situations_min", &sample->situations_min) && has_seeds &&
+        sample->situations_min > sample->seeds) {
+        block.error("situations_min", "situations_min is more than seeds, so no test could pass");
+    }
+}
+
 Setup read_setup(const Block& file, std::string_view text, std::string_view file_name) {
     Setup setup;
     setup.is_from_file = !read_origin(file, text).swarm;
@@ -192,6 +200,7 @@ Setup read_setup(const Block& file, std::string_view text, std::string_view file
     read_name(file, file_name, &setup);
     read_story(file, &setup);
     file.read("seed", &setup.seeds);
+    if (file.has("sample")) read_sample(file.child("sample"), &setup.sample);
     read_setup_fields(file, &setup);
     for (const char* name : {"options", "server_options", "server_priority", "sessions",
                              "server_sessions", "network", "link", "disk", "server_disk",

@@ -11,6 +11,13 @@ std::string print_scenario(const Setup& setup) {
     tree.add("name", setup.name);
     tree.add("story", setup.story);
     for (const uint64_t seed : setup.seeds) tree.add("seed", seed);
+    if (setup.sample.seeds > 0) {
+        TextTree sample;
+        sample.add("seeds", setup.sample.seeds);
+        if (setup.sample.situations_min > 1)
+            sample.add("situations_min", setup.sample.situations_min);
+        tree.add("sample", std::move(sample));
+    }
     tree.add("servers", setup.servers);
     print_conditions(setup, &tree);
     for (const Step& step : setup.timeline) {

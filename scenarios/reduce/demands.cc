@@ -27,7 +27,8 @@ std::string text_of_step(const Step& step) {
 std::set<std::string> checks_of(const Setup& setup) {
     std::set<std::string> checks;
     for (const Step& step : setup.timeline) {
-        if (step.when) checks.insert(text_of_step({.when = step.when, .within = step.within}));
+        if (step.when && !step.assume)
+            checks.insert(text_of_step({.when = step.when, .within = step.within}));
         if (step.action && question_of(*step.action) != nullptr)
             checks.insert(text_of_step({.action = step.action}));
     }

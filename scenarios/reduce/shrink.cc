@@ -4,13 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/facts.h"
 #include "reports/steps.h"
 #include "scenarios/language/fields/timeline.h"
+#include "scenarios/reduce/situation.h"
 #include "sim/record/oracles.h"
 #include "sim/record/run_end.h"
 
@@ -70,25 +70,6 @@ void allow_for_other_runs(const Finding& finding, uint64_t fewest_answers, Setup
     }
 }
 
-// How the runs with the seeds 1..100 end.
-struct Sample {
-    uint64_t failed = 0;
-    std::set<uint64_t> same;               // the seeds that fail in the same way
-    uint64_t fewest_answers = UINT64_MAX;  // to clients, in one run
-};
-// Of the file that is written for this text. Nothing if the time is over.
-std::optional<Sample> sample_of(Trials& trials, const std::string& text, const Finding& finding) {
-    Setup setup = trials.engine().parse(text, "shrink").value();
-    Sample sample;
-    allow_for_other_runs(finding, sample.fewest_answers, &setup);
-    trials.run_seeds(setup, 100, [&](const RunOutcome& run) {
-        if (run.record.verdict() == Verdict::Fail) ++sample.failed;
-        if (trials.is_same_failure(run.record)) sample.same.insert(run.task.seed);
-        sample.fewest_answers = std::min(sample.fewest_answers, run.record.operations_ok);
-    });
-    return trials.time_is_over() ? std::nullopt : std::optional(sample);
-}
-
 // The comment at the top of the file moves all lines, so messages name the steps by their numbers.
 Setup with_numbered_steps(Setup setup) {
     for (std::size_t i = 0; i < setup.timeline.size(); ++i) {
@@ -138,8 +119,7 @@ std::string file_of(const Engine& engine, Setup setup, const RunRecord& record,
     const Finding& finding = *main_finding(record);
     std::string text;
     if (sample) {
-        const std::string comment = fmt::format("Fails with {} of the seeds 1..100: {}",
-                                                sample->failed, in_one_line(record));
+        const std::string comment = sample->words() + ": " + in_one_line(record);
         for (const std::string& line : wrapped(comment, kScreenColumns - 2))
             text += "# " + line + "\n";
     }
@@ -211,6 +191,66 @@ std::optional<FailingScenario> with_message_faults(Trials& trials,
     });
 }
 
+struct RegressionTest {
+    FailingScenario scenario;
+    Sample sample = {};
+    uint64_t seeds() const { return sample.seeds_needed().value_or(UINT64_MAX); }
+};
+
+RegressionTest measured(Trials& trials, const FailingScenario& scenario, const Finding& finding) {
+    RegressionTest test{scenario};
+    Result<Setup> setup = trials.engine().parse(scenario.text, "shrink");
+    if (!setup.ok()) return test;
+    allow_for_other_runs(finding, UINT64_MAX, &setup.value());
+    test.sample = sample_of(trials, setup.value(), trials.time_left() * 3 / 4);
+    if (test.sample.plain.failed > 0) test.scenario.seed = test.sample.first_failing_seed;
+    return test;
+}
+
+// The first of these scenarios that needs few seeds, or else the one that needs fewest. It gets
+// assumptions unless it then needs many more.
+RegressionTest best_test(Trials& trials, const std::vector<FailingScenario>& scenarios,
+                         const Finding& finding) {
+    constexpr uint64_t kFewSeeds = 2000;
+    RegressionTest best{scenarios.front()};
+    for (const FailingScenario& scenario : scenarios) {
+        RegressionTest test = measured(trials, scenario, finding);
+        const auto setup = [&] {
+            return trials.engine().parse(test.scenario.text, "shrink").value();
+        };
+        const auto take_first = [&](const std::vector<Setup>& others) {
+            for (const Setup& each : others) {
+                const RegressionTest other =
+                    measured(trials, {trials.engine().print(each)}, finding);
+                if (!other.sample.seeds_needed() || other.seeds() / 4 > test.seeds()) continue;
+                test = other;
+                return;
+            }
+        };
+        take_first(with_elections(trials, setup(), scenario.seed));
+        take_first(with_progress(setup(), test.sample));
+        if (best.sample.plain.runs == 0 || test.seeds() < best.seeds() / 2) best = test;
+        if (best.seeds() <= kFewSeeds || trials.time_is_over()) break;
+    }
+    return best;
+}
+
+// Single messages tell the reader most. But the file is also a test, which should fail with many
+// seeds.
+void try_message_faults(Trials& trials, const Trial& trial, const FailingScenario& smallest,
+                        const Finding& finding, RegressionTest* test) {
+    const Duration until = trials.time_left() * 2 / 3;
+    const auto messages = with_message_faults(trials, smallest);
+    if (!messages) return;
+    const FailingScenario found = reduce(
+        *messages, trial, [&] { return trials.time_is_over() || trials.time_left() <= until; });
+    if (trials.engine().parse(found.text, "shrink").value().message_faults.size() >
+        kMessageFaultsMax)
+        return;
+    const RegressionTest other = best_test(trials, {found}, finding);
+    if (other.sample.plain.failed > 0 && other.seeds() / 2 <= test->seeds()) *test = other;
+}
+
 }  // namespace
 
 // A library sees only four options, so all others go in one step.
@@ -252,6 +292,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
                         const TrialLimits& limits) {
     Setup setup = setup_of(runner.engine(), scenario, seed);
     setup.seeds.clear();
+    setup.sample = {};
     label_known_steps(&setup);
     const RunRecord failure = runner.run({runner.engine(), setup, seed}).record;
     if (main_finding(failure) == nullptr || failure.verdict() != Verdict::Fail)
@@ -262,9 +303,9 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     const Trial trial = [&](const std::vector<Attempt>& attempts) {
         return trials.try_all(attempts, last_event_to_try(failure));
     };
-    // A quarter of the time is for counting how many seeds fail.
+    // A third of the time is for counting how many seeds fail.
     const auto time_is_over = [&] {
-        return trials.time_is_over() || trials.time_left() <= limits.budget / 4;
+        return trials.time_is_over() || trials.time_left() <= limits.budget / 3;
     };
     FailingScenario smallest = without_unseen_options(trials, setup, seed);
     if (setup.nemesis) {
@@ -272,6 +313,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
             return time_is_over() || trials.time_left() <= limits.budget * 3 / 4;
         });
     }
+    const FailingScenario unreduced = smallest;
     // Random faults take a few lines. As steps they may take hundreds, if the time is over early.
     const auto shrink_from = [&](const FailingScenario& start) {
         FailingScenario found = reduce(start, trial, time_is_over);
@@ -283,23 +325,13 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
         if (const auto steps = with_steps(trials, smallest)) shrink_from(*steps);
     }
     const bool is_cut_short = time_is_over();
-    std::optional<Sample> sample = sample_of(trials, smallest.text, finding);
-    // Single messages tell the reader most. But the file is also a test, which should fail with
-    // many seeds.
-    const auto messages = time_is_over() ? std::nullopt : with_message_faults(trials, smallest);
-    if (messages && sample) {
-        const Duration until = trials.time_left() - limits.budget / 10;
-        const FailingScenario found =
-            reduce(*messages, trial, [&] { return time_is_over() || trials.time_left() <= until; });
-        const Setup few = trials.engine().parse(found.text, "shrink").value();
-        const bool is_short = few.message_faults.size() <= kMessageFaultsMax && !time_is_over();
-        const auto other = is_short ? sample_of(trials, found.text, finding) : std::nullopt;
-        if (other && 2 * other->same.size() >= sample->same.size()) {
-            smallest = found;
-            sample = other;
-        }
-    }
-    if (sample && !sample->same.empty()) smallest.seed = *sample->same.begin();
+    std::vector<FailingScenario> candidates = {smallest};
+    // What one seed does not need may be what lets others fail.
+    if (unreduced.text != smallest.text) candidates.push_back(unreduced);
+    RegressionTest test = best_test(trials, candidates, finding);
+    if (!time_is_over()) try_message_faults(trials, trial, smallest, finding, &test);
+    smallest = test.scenario;
+    const auto sample = test.sample.plain.runs > 0 ? std::optional(test.sample) : std::nullopt;
     Setup small = trials.engine().parse(smallest.text, "shrunk").value();
     const RunRecord again = trials.record_of(with_numbered_steps(small), smallest.seed, true);
     // It has no finding after a signal, or if the time is over.
@@ -308,6 +340,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     const std::string_view rule = rule_of(finding.oracle);
     small.story = scenario.name == kSwarmName && !rule.empty() ? std::string(rule) : setup.story;
     small.seeds = {smallest.seed};
+    small.sample = sample ? sample->setup() : SampleSetup{.seeds = 1000};
     std::string text =
         file_of(trials.engine(), small, is_told ? again : failure, is_told ? sample : std::nullopt);
     trials.clear_progress();

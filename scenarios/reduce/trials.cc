@@ -41,10 +41,10 @@ void Trials::want_only_tests(const Setup& original, const RunRecord& failure) {
     if (!own_core_passes(original)) passes_min_ = 0;
 }
 
-void Trials::run_seeds(const Setup& setup, uint64_t last,
+void Trials::run_seeds(const Setup& setup, const SeedSet& seeds,
                        const std::function<void(const RunOutcome&)>& done) {
     std::vector<RunTask> tasks;
-    for (uint64_t seed = 1; seed <= last; ++seed) tasks.push_back({0, seed});
+    for (uint64_t i = 0; i < seeds.size(); ++i) tasks.push_back({0, seeds[i]});
     make_runs({setup}, tasks, {}, done);
 }
 

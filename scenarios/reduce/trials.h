@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/process/signal_guard.h"
+#include "reports/seed_set.h"
 #include "scenarios/reduce/demands.h"
 #include "scenarios/reduce/reduce.h"
 #include "scenarios/reduce/same_failure.h"
@@ -39,8 +40,8 @@ class Trials {
     // (demands.h), and if it is tried alone, our own core must pass it as it passes `original`:
     // with all of a few seeds, or with one of them. UNKNOWN is no pass.
     void want_only_tests(const Setup& original, const RunRecord& failure);
-    // Runs the seeds from 1 to `last` as `wavetank run` does, until the time is over.
-    void run_seeds(const Setup& setup, uint64_t last,
+    // Runs these seeds as `wavetank run` does, until the time is over.
+    void run_seeds(const Setup& setup, const SeedSet& seeds,
                    const std::function<void(const RunOutcome&)>& done);
     bool is_same_failure(const RunRecord& record) const { return failure_.matches(record); }
     // The first failing seed of each attempt, whichever worker is faster; see Trial. Runs end

@@ -60,17 +60,6 @@ std::vector<uint64_t> seeds_in_comments(const std::string& text) {
     return seeds;
 }
 
-std::vector<uint64_t> own_seeds(const Setup& setup, const std::string& text) {
-    std::vector<uint64_t> named = setup.seeds;
-    for (const uint64_t seed : seeds_in_comments(text)) named.push_back(seed);
-    std::vector<uint64_t> seeds;
-    std::set<uint64_t> seen;
-    for (const uint64_t seed : named) {
-        if (seen.insert(seed).second) seeds.push_back(seed);
-    }
-    return seeds;
-}
-
 // Earlier releases saved the origin in a comment, or in the other files of a failure's folder.
 std::string with_origin_as_block(std::string text, const std::optional<FailedRun>& run) {
     ScenarioOrigin origin = origin_of(text);
@@ -186,6 +175,18 @@ class Filtering {
 };
 
 }  // namespace
+
+std::vector<uint64_t> own_seeds(const Setup& setup, const std::string& text) {
+    std::vector<uint64_t> named = setup.seeds;
+    for (const uint64_t seed : seeds_in_comments(text)) named.push_back(seed);
+    for (uint64_t seed = 1; seed <= setup.sample.seeds; ++seed) named.push_back(seed);
+    std::vector<uint64_t> seeds;
+    std::set<uint64_t> seen;
+    for (const uint64_t seed : named) {
+        if (seen.insert(seed).second) seeds.push_back(seed);
+    }
+    return seeds;
+}
 
 Result<LoadedScenarios> load_scenarios(const Engine& engine, const std::vector<std::string>& paths,
                                        const NameFilter& filter) {

@@ -13,6 +13,9 @@
 
 namespace wavetank {
 
+// The seeds that a file names, each once. Other commands than `run` take the first one.
+std::vector<uint64_t> own_seeds(const Setup& setup, const std::string& text);
+
 struct LoadedScenario {
     std::string file;  // as given on the command line, or found in a folder given there
     std::string text;

@@ -363,8 +363,10 @@ std::string saved_text(const Runner& runner, const Selected& selected, const Run
 
 std::string text_for_other_builds(const Engine& engine, const Selected& selected, uint64_t seed) {
     Setup setup = setup_of(engine, selected, seed);
-    if (setup.seeds.empty()) return with_origin(text_of(engine, selected, seed), {});
+    if (setup.seeds.empty() && setup.sample.seeds == 0)
+        return with_origin(text_of(engine, selected, seed), {});
     setup.seeds.clear();
+    setup.sample = {};
     return engine.print(setup);
 }
 

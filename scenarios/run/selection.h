@@ -89,7 +89,7 @@ std::string text_of(const Engine& engine, const Selected& selected, uint64_t see
 // That text, or a smaller scenario, as it is saved for a run that did not pass.
 std::string saved_text(const Runner& runner, const Selected& selected, const RunRecord& record,
                        std::string text);
-// The text without the fields `seed` and `origin`, which earlier releases refuse.
+// The text without the fields `seed`, `sample` and `origin`, which earlier releases refuse.
 std::string text_for_other_builds(const Engine& engine, const Selected& selected, uint64_t seed);
 
 // Notes in the session what its runs are results of, so that they can be merged with others.

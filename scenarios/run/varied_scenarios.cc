@@ -95,7 +95,9 @@ Result<LoadedScenario> with_combination(const Engine& engine, const LoadedScenar
                      without_changed_places(setup.error().message, original, scenario.text)};
     }
     scenario.setup = std::move(setup.value());
-    if (scenario.setup.seeds != original.setup.seeds) scenario.seeds = scenario.setup.seeds;
+    if (scenario.setup.seeds != original.setup.seeds ||
+        scenario.setup.sample != original.setup.sample)
+        scenario.seeds = own_seeds(scenario.setup, "");
     scenario.setup.name = original.setup.name;
     for (const auto& [name, value] : combination.coordinates) {
         scenario.setup.name += fmt::format(",{}={}", name, value);

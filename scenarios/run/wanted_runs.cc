@@ -13,6 +13,7 @@ Tally::Scenario tallied(const Selected& selected) {
                              .file = selected.file,
                              .is_named = selected.is_named,
                              .known = selected.known};
+    if (selected.setup) scenario.situations_min = selected.setup->sample.situations_min;
     if (!selected.setup || limits_are_for_variants(*selected.setup)) return scenario;
     scenario.limits = figure_limits_of(*selected.setup);
     if (!scenario.limits.empty()) scenario.seeds_of_limits = selected.setup->measure.seeds;

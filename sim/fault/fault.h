@@ -389,6 +389,8 @@ struct Step {
     bool may_be_idle = false;           // it is no requirement (sim/record/requirements.h)
     // It happens at `at`, like a random fault. It waits for no other step, and none waits for it.
     bool independent = false;
+    // If `when` is not true in time, the run does not fail, but misses the situation of its file.
+    bool assume = false;
 };
 
 }  // namespace wavetank

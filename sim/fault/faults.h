@@ -13,6 +13,7 @@
 #include "sim/fault/campaigns.h"
 #include "sim/fault/disk_health.h"
 #include "sim/fault/fault.h"
+#include "sim/fault/fault_probes.h"
 #include "sim/fault/ongoing_faults.h"
 #include "sim/fault/replacements.h"
 #include "sim/fault/request_log.h"
@@ -88,6 +89,7 @@ class Faults {
     const DiskHealth& health() const { return health_; }
     Campaigns& campaigns() { return campaigns_; }
     OngoingFaults& ongoing() { return ongoing_; }
+    FaultProbes& probes() { return probes_; }
     std::optional<Error> change_disk(uint32_t position, const DiskChange& change);
     // The same for faults that a Mend ends (Fail, Fill, Slow). The result can be used to end this
     // fault alone.
@@ -246,6 +248,7 @@ class Faults {
     Replacements replacements_;
     uint64_t ordinal_ = 0;
     OngoingFaults ongoing_;
+    FaultProbes probes_{world_, ongoing_};
     Campaigns campaigns_{world_, agenda_, ongoing_};
 
     struct Strobe {

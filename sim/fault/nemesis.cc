@@ -99,8 +99,13 @@ std::function<void()> Nemesis::begin(const NemesisFault& fault) {
     const bool is_idle = fault.kind >= NemesisKind::Pause &&
                          fault.kind <= NemesisKind::LossyNetwork &&
                          faults_.ongoing().last_number() == before;
-    if (end && !is_later && !is_idle) entry_of(fault.kind).meet();
+    if (end && !is_later && !is_idle) count(entry_of(fault.kind), before);
     return end;
+}
+
+void Nemesis::count(Requirements::Entry& entry, uint64_t last_before) {
+    ++entry.times_begun;
+    if (!entry.is_met && !faults_.probes().watch(last_before, entry)) entry.meet();
 }
 
 void Nemesis::strike() {
@@ -128,8 +133,8 @@ void Nemesis::end_after(Duration lasts, std::function<void()> end) {
 
 Requirements::Entry& Nemesis::entry_of(uint64_t number, const char* name) {
     return world_.requirements().enter({RequirementKind::OfFault, number}, "nemesis", [&] {
-        return fmt::format("no run had a fault of the kind {}; set a longer duration, or remove it",
-                           name);
+        return fmt::format(
+            "no fault of the kind {} has had an effect; set a longer duration, or remove it", name);
     });
 }
 
@@ -322,7 +327,7 @@ bool Nemesis::dies_at(uint32_t position, const Write& write) {
     const uint64_t bits =
         world_.chance().draw(ChanceKind::CrashAtWrite, static_cast<uint32_t>(kind), before);
     if (below(bits, setup_.crash_at_writes + before) != 0 || !may_stop({position})) return false;
-    entry_of_writes().meet();
+    count(entry_of_writes());
     const Duration down = duration_.sample(detail());
     // Only a crash can leave some parts of a write, and few writes have several.
     const bool has_parts = std::popcount(kind) > 2 || (write.hard_state && !write.append.empty());
@@ -550,11 +555,12 @@ std::function<void()> Nemesis::begin_stall(uint32_t target) {
 
 void Nemesis::begin_lag(uint32_t target) {
     if (lags_ || world_.node(target).lost_for_good()) return;
+    const uint64_t before = faults_.ongoing().last_number();
     const std::function<void()> mend =
         begin_failing_disk(target, {.kind = DiskChangeKind::Slow, .write = setup_.slow_write});
     if (!mend) return;
     lags_ = target;
-    entry_of(NemesisKind::LagDisk).meet();
+    count(entry_of(NemesisKind::LagDisk), before);
     Duration lasts;
     for (int64_t i = 0; i < kLagDurations; ++i) lasts = lasts + duration_.sample(detail());
     agenda_.at(world_.now() + lasts, [this, target, mend] {

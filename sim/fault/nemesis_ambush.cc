@@ -94,20 +94,23 @@ std::function<void()> Nemesis::begin_aimed(const NemesisFault& fault, uint32_t p
         if (!may_stop({position})) return {};
         restart_at_once(position);
         faults_.try_disk(position);
-        entry_of(fault.kind).meet();
+        count(entry_of(fault.kind));
         entry_of_ambush().meet();
         return {};
     }
     // One leader after another reaches only a minority, as in figure 8 of the Raft paper.
     if (fault.kind == NemesisKind::Partition) {
         if (const auto former = active_.extract(aimed_partition_)) former.mapped()();
-        entry_of(fault.kind).meet();
         aimed_partition_ = faults_begun_ + 1;
         std::vector<uint32_t> side{position};
         const uint32_t other = lags_ ? *lags_ : any_server();
         if (other != position && setup_.lag_disk > 0) begin_lag(other);
         if (other != position && world_.servers() > 4) side.push_back(other);
-        return faults_.start_partition({PartitionShape::Split, target_of(side), false});
+        const uint64_t before = faults_.ongoing().last_number();
+        std::function<void()> end =
+            faults_.start_partition({PartitionShape::Split, target_of(side), false});
+        count(entry_of(fault.kind), before);
+        return end;
     }
     aim_ = position;
     std::function<void()> end = begin(fault);

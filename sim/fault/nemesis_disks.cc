@@ -164,7 +164,7 @@ std::function<void()> Nemesis::begin_roll_back(uint32_t target) {
     (void)faults_.change_disk(target, {.kind = DiskChangeKind::Save});
     return [this, target] {
         if (!may_damage(target)) return;
-        entry_of(NemesisKind::RollBackDisk).meet();
+        count(entry_of(NemesisKind::RollBackDisk));
         (void)faults_.change_disk(target, {.kind = DiskChangeKind::RollBack});
         faults_.try_disk(target);
     };
@@ -187,7 +187,7 @@ std::function<void()> Nemesis::begin_swap(uint32_t target) {
         if ((by_copy && kept() != before) || !may_stop({target}) ||
             !faults_.health().may_swap(target))
             return;
-        entry_of(NemesisKind::SwapDisk).meet();
+        count(entry_of(NemesisKind::SwapDisk));
         faults_.swap_disk(target, by_copy);
     };
 }

@@ -131,7 +131,7 @@ void Nemesis::begin_return(uint32_t leader) {
     for (const auto& [number, end] : std::exchange(active_, {})) end();
     if (!world_.node(leader).running()) return;
     const auto fault = std::make_shared<Return>(*this, leader);
-    entry_of(NemesisKind::LeaderReturns).meet();
+    count(entry_of(NemesisKind::LeaderReturns));
     end_after(world_.node(leader).options().election_timeout_max * Return::kTimeoutsMax,
               [fault] { fault->end(); });
     return_ = faults_begun_;

@@ -41,6 +41,10 @@ bool OngoingFaults::is_ongoing(const Fault& fault) const {
            std::ranges::binary_search(found->second, fault.number, {}, &Ongoing::number);
 }
 
+const OngoingFaults::Effect& OngoingFaults::effect_of(const Fault& fault) const {
+    return std::ranges::find(ongoing_.at(fault.place), fault.number, &Ongoing::number)->effect;
+}
+
 bool OngoingFaults::end(const Fault& fault) {
     const auto found = ongoing_.find(fault.place);
     if (found == ongoing_.end()) return false;

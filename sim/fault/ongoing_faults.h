@@ -57,6 +57,8 @@ class OngoingFaults {
     // Those that have begun after the fault with this number, and have not ended.
     std::vector<Fault> begun_after(uint64_t number) const;
     bool is_ongoing(const Fault& fault) const;
+    // Requires that it is ongoing.
+    const Effect& effect_of(const Fault& fault) const;
     // Calls `visit(place, effect)` for each fault.
     void for_each(const auto& visit) const {
         for (const auto& [place, here] : ongoing_) {

@@ -36,6 +36,16 @@ inline LinkQuality without_random_faults(LinkQuality quality) {
 // What happens to one message, whatever the quality of its link is. Each end is a server or a
 // client; the other field is zero.
 enum class MessageFate : uint8_t { Lost, Duplicated, Reordered, Corrupted };
+struct MessageRate {
+    MessageFate fate;
+    const char* name;  // in scenario files
+    Ratio LinkQuality::*rate;
+};
+inline constexpr MessageRate kMessageRates[] = {
+    {MessageFate::Lost, "loss", &LinkQuality::loss},
+    {MessageFate::Duplicated, "duplicate", &LinkQuality::duplicate},
+    {MessageFate::Reordered, "reorder", &LinkQuality::reorder},
+    {MessageFate::Corrupted, "corrupt", &LinkQuality::corrupt}};  // in the order of the fates
 struct MessageFault {
     ServerId from;
     uint32_t from_client = 0;

@@ -98,6 +98,14 @@ std::string Network::why_not_yet(const MessageFault& fault) const {
     return "the messages in this direction end with number " + std::to_string(sent(direction));
 }
 
+bool Network::has_drawn(MessageFate fate, Ratio rate) const {
+    const auto number = static_cast<unsigned>(fate);
+    return std::ranges::any_of(profiles_, [&](const auto& profile) {
+        return profile->quality.*kMessageRates[number].rate == rate &&
+               (profile->fates_drawn >> number & 1) != 0;
+    });
+}
+
 bool Network::draw_hold(Direction direction) {
     const Ratio hold = present(direction).quality.hold;
     return direction.from < servers_ && !hold.never() &&
@@ -149,6 +157,7 @@ Network::Arrivals Network::draw(Link& link, uint32_t place, Instant now, uint64_
         return !ratio.never() && ratio.happens(chance_.draw(kind, place, name));
     };
     const auto is = [&](MessageFate fate, bool by_chance, uint32_t copy = 0) {
+        if (by_chance) profile.fates_drawn |= static_cast<uint8_t>(1 << static_cast<int>(fate));
         return copy > 0 ? by_chance : happens(fate, by_chance, place, ordinal + 1);
     };
     if (is(MessageFate::Lost, drawn(quality.loss, ChanceKind::LinkLoss, ordinal))) return {};

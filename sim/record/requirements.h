@@ -21,8 +21,9 @@ class Requirements {
         const char* block =
             nullptr;           // of the file, which has asked for it; null: `why` names a step
         std::string why = {};  // what the user is told unless it is met
-        uint64_t times_met = 0;
-        void meet() { ++times_met; }
+        bool is_met = false;
+        uint64_t times_begun = 0;  // of a random fault
+        void meet() { is_met = true; }
     };
 
     // `why` is called only the first time. The result is valid as long as this object.

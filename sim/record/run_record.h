@@ -128,6 +128,9 @@ struct Unmet {
 inline constexpr const char* kKeyOfUnserved = "unserved";
 inline constexpr const char* kKeyOfUnservedWithElections = "unserved with elections";
 
+// The only Unmet of a run in which an assumption has not held.
+inline constexpr const char* kKeyOfMissedSituation = "situation";
+
 // Something that oracles look at: "logs", "recovery after the faults".
 struct Check {
     std::string what;

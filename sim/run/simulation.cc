@@ -289,7 +289,7 @@ static bool awaits_last_disk_fault(const Setup& setup, World& world) {
     if (!setup.has_requirements() || setup.timeline.empty()) return false;
     const Step& last = setup.timeline.back();
     const auto is_unmet = [](const auto& each) {
-        return each.first.first == RequirementKind::OfStep && each.second.times_met == 0;
+        return each.first.first == RequirementKind::OfStep && !each.second.is_met;
     };
     return last.action && std::holds_alternative<ChangeDisk>(*last.action) &&
            std::ranges::any_of(world.requirements().entries(), is_unmet);

@@ -119,6 +119,29 @@ void add_ignored_by_library(const Setup& setup, std::vector<Unmet>* unmet) {
            "clients", "keep_alive");
 }
 
+// Rates of loss and the like that have met no message.
+void add_idle_rates(const Setup& setup, const Network& network, std::vector<Unmet>* unmet) {
+    const auto add = [&](const LinkQuality& quality, const std::string& place) {
+        for (const auto& [fate, name, rate] : kMessageRates) {
+            if ((quality.*rate).never() || network.has_drawn(fate, quality.*rate)) continue;
+            const std::string words = fmt::format(
+                "{}: its rate {} has met no message; raise it, or give it more time", place, name);
+            unmet->push_back({RequirementKind::OfSetting, words, words});
+        }
+    };
+    if (setup.servers > 1) add(setup.network, place_of(setup, "network"));
+    add(setup.client_network, place_of(setup, "client_network"));
+    for (std::size_t i = 0; i < setup.links.size(); ++i)
+        add(setup.links[i].quality, place_of(setup, "link", i));
+    for (const Step& step : setup.timeline) {
+        const auto* change = step.action ? std::get_if<ChangeLinks>(&*step.action) : nullptr;
+        if (change != nullptr && !step.may_be_idle) add(change->quality, place_in_file(step));
+    }
+    const NemesisSetup of = setup.nemesis.value_or(NemesisSetup());
+    if (of.lossy_network > 0) add(of.lossy, place_of(setup, "nemesis"));
+    if (of.corrupt_network > 0) add({.corrupt = of.corrupt}, place_of(setup, "nemesis"));
+}
+
 // Settings for messages, writes or operations of which there were none.
 void add_unused(const Setup& setup, const World& world, std::vector<Unmet>* unmet) {
     bool is_unsupported = false;
@@ -142,6 +165,7 @@ void add_unused(const Setup& setup, const World& world, std::vector<Unmet>* unme
                (workload.clients == 0 || workload.mix.get == 0),
            place_of(setup, "clients"), "no read can become a watch; add get to mix");
     if (!setup.system.can().simulated) return;  // real messages do not pass this network
+    add_idle_rates(setup, world.network(), unmet);
     add_if(setup.servers == 1 && setup.network != LinkQuality(), place_of(setup, "network"),
            "one server has no links; write client_network");
     const std::vector<bool> in_use = links_in_use(setup, world.network());
@@ -217,11 +241,19 @@ std::vector<Unmet> unmet_settings(const Setup& setup, const World& world, Findin
            "the servers do not show their roles; remove leader_within", true);
     add_if(liveness.caught_up_within && !can.shows_indexes, place_of(setup, "liveness"),
            "the servers do not show their indexes; remove caught_up_within", true);
+    // No seed can meet these two, so not even a single run passes.
     const bool bounds_service = liveness.commit_within || liveness.caught_up_within;
-    add_if((liveness.leader_within || bounds_service) && !liveness.owed && !setup.beyond_limit,
-           place_of(setup, "liveness"), "there is no recovery for its limits; remove owed: false");
-    add_if(bounds_service && setup.beyond_limit, place_of(setup, "liveness"),
-           "beyond_limit checks no recovery; remove commit_within and caught_up_within");
+    if ((liveness.leader_within || bounds_service) && !liveness.owed && !setup.beyond_limit) {
+        findings.unknown(kJudgementRule,
+                         place_of(setup, "liveness") +
+                             ": there is no recovery for its limits; remove owed: false");
+    }
+    if (bounds_service && setup.beyond_limit) {
+        findings.unknown(
+            kJudgementRule,
+            place_of(setup, "liveness") +
+                ": beyond_limit checks no recovery; remove commit_within and caught_up_within");
+    }
     add_unused(setup, world, &unmet);
     return unmet;
 }

@@ -86,6 +86,18 @@ void add_checks_of_executable(const std::vector<wt_check>& own, bool is_unsafe, 
     }
 }
 
+// Without a recovery, nothing else shows that a whole store has kept what was written.
+bool has_read_no_write(const Setup& setup, const History& history) {
+    const OperationMix& mix = setup.workload.mix;
+    const bool asks = setup.workload.clients > 0 && mix.get > 0 && mix.put > 0 &&
+                      !setup.workload.may_be_unanswered;
+    if (!asks || setup.liveness.owed || setup.system.can().uses_our_machine) return false;
+    return std::ranges::none_of(history.operations(), [](const Operation& each) {
+        return each.outcome == OperationOutcome::Ok && each.command.read_only() &&
+               decode_kv_result(each.result).value_or(KvResult()).ok;
+    });
+}
+
 }  // namespace
 
 bool tests_without_clients(const Setup& setup) {
@@ -191,6 +203,8 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
     if (answered_ == 0 && clients_.counts().ok > 0 && setup_.workload.clients > 0) {
         checks.skipped(kCheckOfService, "no operation was answered until the faults had ended");
     }
+    if (setup_.is_from_file && setup_.options.snapshot_entries > 0 && !can_.uses_our_machine)
+        checks.skipped("that snapshots are taken", "a whole store does not show them");
     if (recovery_.has_excused_a_wait())
         checks.lost("how long the recovery takes", kSlownessExplainsIt);
     if (recovery_.has_left_out_reads()) {
@@ -238,7 +252,8 @@ std::vector<Check> Simulation::Impl::judge() {
         // One server is enough for a run: the others have the same storage.
         world_.node(static_cast<uint32_t>(seed_ % world_.servers())).check_leftovers();
         judge_history(checks);
-        if (!is_stuck() && !timeline_.is_cut_short()) judge_evidence();
+        if (!is_stuck() && !timeline_.is_cut_short() && timeline_.missed().empty())
+            judge_evidence();
         return checks.take();
     }
     checks.skipped(kCheckOfStates, cut_off);
@@ -255,7 +270,8 @@ void Simulation::Impl::judge_figures(RunRecord* record) {
     const FigureValues figures = meter_.take();
     record->longest_outage = meter_.outage().length();
     // After a known failure of a step, the later faults and figures may be missing.
-    if (options_.figures != nullptr && !timeline_.is_cut_short()) *options_.figures = figures;
+    if (options_.figures != nullptr && !timeline_.is_cut_short() && timeline_.missed().empty())
+        *options_.figures = figures;
     record->figures_gap = meter_.gap();
     if (setup_.measure.limits.empty() || !setup_.oracles) return;
     Checks checks;
@@ -285,7 +301,14 @@ void Simulation::Impl::record_unmet(RunRecord* record) {
     const bool is_whole = faults_are_over_ && phase_ == Phase::Over && !timeline_.is_cut_short();
     record->has_account = is_whole && setup_.has_requirements();
     timeline_.end_of_run(!setup_.measure.limits.empty(), record);
-    if (!record->has_account) return record->unmet.clear();
+    if (!record->has_account || !timeline_.missed().empty()) {
+        // An assumption counts also among drawn steps.
+        record->has_account = is_whole && std::ranges::any_of(setup_.timeline, &Step::assume);
+        record->unmet.clear();
+        if (record->has_account && !timeline_.missed().empty())
+            record->unmet = {{RequirementKind::OfStep, kKeyOfMissedSituation, timeline_.missed()}};
+        return;
+    }
     effects_.stop();
     record->unmet.insert(record->unmet.end(), unmet_settings_.begin(), unmet_settings_.end());
     bool is_upgraded = setup_.system.upgrade.empty();
@@ -298,6 +321,17 @@ void Simulation::Impl::record_unmet(RunRecord* record) {
                                      " of --upgrade; add a step that restarts one",
                                  !setup_.nemesis});
     }
+    if (!setup_.liveness.owed && clients_.has_unsent()) {
+        record->unmet.push_back({RequirementKind::OfOperation, "unsent",
+                                 place_of(setup_, "liveness") +
+                                     ": the run ends before invoke has sent all its "
+                                     "operations; set a longer duration"});
+    }
+    if (has_read_no_write(setup_, clients_.history())) {
+        record->unmet.push_back({RequirementKind::OfOperation, "values",
+                                 place_of(setup_, "liveness") +
+                                     ": no read has returned a written value; remove owed: false"});
+    }
     if (nemesis_time_.has_served_nobody(setup_)) {
         constexpr uint64_t kFirstElectionsMax = 3;
         const bool has_elected = nemesis_time_.elections_won > kFirstElectionsMax;
@@ -308,7 +342,7 @@ void Simulation::Impl::record_unmet(RunRecord* record) {
     for (const auto& [key, entry] : world_.requirements().entries()) {
         const bool is_refused = key.first == RequirementKind::OfOperation &&
                                 setup_.workload.size_may_be_refused && recovery_.is_size_refused();
-        if (entry.times_met > 0 || is_refused) continue;
+        if (entry.is_met || is_refused) continue;
         record->unmet.push_back(
             {key.first, fmt::format("{} {}", name_of(key.first), key.second),
              (entry.block == nullptr ? "" : place_of(setup_, entry.block) + ": ") + entry.why});

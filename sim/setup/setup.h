@@ -93,6 +93,13 @@ struct MeasureSetup {
     std::vector<Variant> variants;
 };
 
+// The runs that make a scenario a test, although only some seeds show its bug.
+struct SampleSetup {
+    uint32_t seeds = 0;           // from 1 on
+    uint32_t situations_min = 1;  // runs in which all assumptions hold (Step::assume)
+    friend bool operator==(const SampleSetup&, const SampleSetup&) = default;
+};
+
 struct Setup {
     // These are compiled once, because they are long.
     Setup();
@@ -178,6 +185,7 @@ struct Setup {
     std::map<std::string, std::vector<uint32_t>> lines;  // of its outermost blocks; see place_of
     // The seeds that are always run, for example because they once failed. Without effect on a run.
     std::vector<uint64_t> seeds;
+    SampleSetup sample;                      // the same
     bool timers = false;                     // the engine takes a TimedStore as the `machine`
     uint32_t sizes_divided_by = 1;           // see Sizes
     std::optional<Duration> operator_pause;  // between the requests of its long work

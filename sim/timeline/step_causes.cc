@@ -111,7 +111,7 @@ Activity StepCauses::so_far() const {
     for (const auto& [key, entry] : world_.requirements().entries()) {
         // The entry after these is for aimed faults, which their own kinds have counted.
         if (key.first == RequirementKind::OfFault && key.second <= std::size(kNemesisFaults))
-            all.causes[static_cast<std::size_t>(CauseKind::RandomFault)] += entry.times_met;
+            all.causes[static_cast<std::size_t>(CauseKind::RandomFault)] += entry.times_begun;
     }
     return all;
 }

@@ -55,7 +55,7 @@ StepChecks::StepChecks(const Parts& parts)
     for (std::size_t i = 0; i < parts.steps.size(); ++i) {
         const Step& step = parts.steps[i];
         if (!step.written) continue;
-        if (step.when)
+        if (step.when && !step.assume)
             enter(i, &*step.when, CheckForm::When,
                   is_bounded(step) || (i >= after_causes_ && !step.action));
         const Expect* question = step.action ? question_of(*step.action) : nullptr;

@@ -1,4 +1,4 @@
-// A probe is dropped when its fault has ended, or when its step has had an effect.
+// FaultProbes watches the faults that last. The other actions are watched here.
 #include "sim/timeline/step_effects.h"
 
 #include <fmt/format.h>
@@ -96,12 +96,12 @@ struct StepEffects::SignOf {
     Sign operator()(const StartCampaign&) const { return Sign::Leadership; }
     Sign operator()(const Invoke&) const { return Sign::Answers; }
     Sign operator()(const among<Pause, ChangeClock> auto&) const { return Sign::Uptime; }
-    Sign operator()(const Partition&) const { return Sign::Hindered; }
-    Sign operator()(const StallDisk&) const { return Sign::StalledWrites; }
+    Sign operator()(const Partition&) const { return Sign::Messages; }
+    Sign operator()(const StallDisk&) const { return Sign::Writes; }
     Sign operator()(const ChangeLinks& links) const {
         if (fault_role_of(links) != FaultRole::Begins) return Sign::None;
-        if (links.change != LinkChange::Quality) return Sign::Hindered;
-        return links.quality.hold.never() ? Sign::Sent : Sign::Released;
+        const bool holds = links.change == LinkChange::Quality && !links.quality.hold.never();
+        return holds ? Sign::Released : Sign::Messages;
     }
     Sign operator()(const ChangeDisk& disk) const {
         if (fault_role_of(disk) != FaultRole::Begins || facts_of(disk.change.kind).needs_stop)
@@ -120,13 +120,11 @@ const char* StepEffects::words_without(Sign sign) {
     switch (sign) {
         case Sign::Uptime:
             return "none of these servers ran in that time";
-        case Sign::Hindered:
-        case Sign::Sent:
+        case Sign::Messages:
             return "no message used these links in that time";
         case Sign::Released:
             return "no held message arrived; its receiver must have the same role again, in a "
                    "later term or after a restart";
-        case Sign::StalledWrites:
         case Sign::Writes:
             return "nothing was written to these disks in that time";
         case Sign::DiskErrors:
@@ -153,16 +151,8 @@ uint64_t StepEffects::count(Sign sign, const OngoingFaults::Place& place,
     switch (sign) {
         case Sign::Uptime:
             return static_cast<uint64_t>(world_.node(place.from).uptime().nanos);
-        case Sign::Hindered:
-            return world_.network().hindered({place.from, place.to});
-        case Sign::Sent:
-            return world_.network().sent({place.from, place.to});
         case Sign::Released:
             return world_.held_messages().released({place.from, place.to});
-        case Sign::StalledWrites:
-            return world_.node(place.from).drive().stalled_writes();
-        case Sign::Writes:
-            return world_.node(place.from).drive().syncs();
         case Sign::DiskErrors:
             return world_.node(place.from).drive().errors();
         case Sign::Leadership:
@@ -171,6 +161,8 @@ uint64_t StepEffects::count(Sign sign, const OngoingFaults::Place& place,
             return counts.snapshots_taken;
         case Sign::Replacements:
             return counts.servers_replaced;
+        case Sign::Messages:  // these two: see FaultProbes
+        case Sign::Writes:
         case Sign::Changes:  // these two: see RequestLog
         case Sign::Transfers:
         case Sign::Answers:  // the client closes the entry
@@ -191,7 +183,7 @@ void StepEffects::before_action(const Step& step, bool is_denied) {
     const Sign sign = std::visit(SignOf(), action);
     if (sign == Sign::None || step.may_be_idle || may_do_nothing(action)) return;
     // The messages and snapshots of real servers are not counted here.
-    const bool is_unseen = sign == Sign::Hindered || sign == Sign::Sent || sign == Sign::Snapshots;
+    const bool is_unseen = sign == Sign::Messages || sign == Sign::Snapshots;
     if (is_unseen && !world_.node(0).capabilities().simulated) return;
     entry_ = &world_.requirements().enter(key_of(step, AskedOfStep::ItsEffect), nullptr,
                                           [&] { return note_on(step, words_without(sign)); });
@@ -207,7 +199,7 @@ void StepEffects::after_action(const Step& step, const std::vector<uint32_t>& se
         if (missed.empty()) target.meet();
     }
     const std::optional<Duration> span = planned_span_of(action);
-    const bool is_open = entry_ != nullptr && entry_->times_met == 0;
+    const bool is_open = entry_ != nullptr && !entry_->is_met;
     if (!step.written || (!is_open && !span)) return;
     const std::vector<OngoingFaults::Fault> faults = ongoing_.begun_after(last_fault_);
     if (span) timed_[step.written->number] = {&step, world_.now() + *span, faults};
@@ -215,8 +207,8 @@ void StepEffects::after_action(const Step& step, const std::vector<uint32_t>& se
     const Sign sign = std::visit(SignOf(), action);
     Watched& watched =
         open_.try_emplace(step.written->number, Watched{&step, sign, entry_}).first->second;
-    const auto add = [&](const OngoingFaults::Place& place) -> Probe& {
-        return watched.probes[place] = {count(sign, place, counts_)};
+    const auto add = [&](const OngoingFaults::Place& place) {
+        watched.counts[place] = count(sign, place, counts_);
     };
     if (sign == Sign::Changes || sign == Sign::Transfers) {
         if (requests_.size() > requests_before_) watched.requests.push_back(requests_before_);
@@ -227,10 +219,8 @@ void StepEffects::after_action(const Step& step, const std::vector<uint32_t>& se
         add({});
     } else if (sign == Sign::Released) {
         for (const OngoingFaults::Fault& fault : faults) add(fault.place);
-    } else if (faults.empty() && sign != Sign::Hindered && sign != Sign::Sent) {
+    } else if (!probes_.watch(last_fault_, *entry_) && sign != Sign::Messages) {
         for (const uint32_t position : servers) add({.from = position});
-    } else {
-        for (const OngoingFaults::Fault& fault : faults) add(fault.place).only_during = fault;
     }
 }
 
@@ -241,25 +231,19 @@ void StepEffects::look_at(Watched& watched) const {
     for (const std::size_t request : watched.requests) {
         if (requests_.is_done(request)) watched.entry->meet();
     }
-    std::erase_if(watched.probes, [&](const auto& each) {
-        const auto& [place, probe] = each;
-        if (count(watched.sign, place, world_.counts()) > probe.before) watched.entry->meet();
-        // Its program must notice that the connection is half open.
-        if (watched.sign == Sign::Hindered && place.from < world_.servers() &&
-            world_.node(place.from).has_connection_to(ServerId(place.to + 1))) {
-            watched.entry->meet();
-        }
-        if (watched.sign == Sign::Leadership) return !awaits_election();
-        return probe.only_during && !ongoing_.is_ongoing(*probe.only_during);
-    });
+    for (const auto& [place, before] : watched.counts) {
+        if (count(watched.sign, place, world_.counts()) > before) watched.entry->meet();
+    }
+    if (watched.sign == Sign::Leadership && !awaits_election()) watched.counts.clear();
 }
 
 void StepEffects::look() {
+    probes_.look();
     for (auto each = open_.begin(); each != open_.end();) {
         Watched& watched = each->second;
         look_at(watched);
         const bool is_over =
-            watched.entry->times_met > 0 || (watched.probes.empty() && watched.requests.empty());
+            watched.entry->is_met || (watched.counts.empty() && watched.requests.empty());
         each = is_over ? open_.erase(each) : std::next(each);
     }
     if (open_.empty()) campaigns_end_ = {};

@@ -27,7 +27,10 @@ class StepEffects {
  public:
     // Both must outlive this object, and so must all steps.
     StepEffects(World& world, Faults& faults)
-        : world_(world), ongoing_(faults.ongoing()), requests_(faults.requests()) {}
+        : world_(world),
+          ongoing_(faults.ongoing()),
+          probes_(faults.probes()),
+          requests_(faults.requests()) {}
 
     // To be called just before and after the action of a step. `servers` are those of its target.
     // `is_denied`: the file expects that it has no effect.
@@ -59,10 +62,8 @@ class StepEffects {
     enum class Sign : uint8_t {
         None,  // the action takes effect at once, or its step fails
         Uptime,
-        Hindered,
-        Sent,
+        Messages,
         Released,  // may come long after the fault has ended
-        StalledWrites,
         Writes,
         DiskErrors,
         // Those of requests.
@@ -73,16 +74,12 @@ class StepEffects {
         Snapshots,
         Replacements
     };
-    struct Probe {
-        uint64_t before = 0;
-        std::optional<OngoingFaults::Fault> only_during = {};
-    };
     struct Watched {
         const Step* step = nullptr;
         Sign sign = Sign::Uptime;
         Requirements::Entry* entry = nullptr;
-        std::vector<std::size_t> requests = {};  // positions in the RequestLog
-        std::map<OngoingFaults::Place, Probe> probes = {};
+        std::vector<std::size_t> requests = {};                // positions in the RequestLog
+        std::map<OngoingFaults::Place, uint64_t> counts = {};  // before the action
     };
     struct Timed {
         const Step* step;
@@ -98,6 +95,7 @@ class StepEffects {
 
     World& world_;
     const OngoingFaults& ongoing_;
+    FaultProbes& probes_;
     const RequestLog& requests_;
     uint64_t last_fault_ = 0;  // these three: before the action
     std::size_t requests_before_ = 0;

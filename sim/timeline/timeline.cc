@@ -143,17 +143,30 @@ bool Timeline::due(const Step& step) {
                       : step.within                ? Wait::Fails
                                                    : judge_wait(*step.when);
     if (wait != Wait::GoesOn) {
-        Failure failure = failure_of(Demand::Within, *step.when, parts_.questions, servers_);
-        failure.is_undecided = wait == Wait::Undecided;
-        if (is_fleeting(*step.when))
-            failure.excuse = "real servers may pass this state between two looks";
-        fail(step, failure);
-        leave_out_the_rest();  // they would make no sense
+        give_up_waiting(step, wait);
         return false;
     }
     waiting_ = true;
     remind(limit());
     return false;
+}
+
+// The later steps would make no sense.
+void Timeline::give_up_waiting(const Step& step, Wait wait) {
+    if (step.assume) {
+        missed_ = fmt::format("{}: the wait for {} was in vain", place_in_file(step),
+                              question_words(*step.when));
+        parts_.world.trace({TraceKind::Check, {}, {}},
+                           missed_ + ", so the later steps are left out");
+        position_ = steps_.size();
+        return;
+    }
+    Failure failure = failure_of(Demand::Within, *step.when, parts_.questions, servers_);
+    failure.is_undecided = wait == Wait::Undecided;
+    if (is_fleeting(*step.when))
+        failure.excuse = "real servers may pass this state between two looks";
+    fail(step, failure);
+    leave_out_the_rest();
 }
 
 // Some Rafts begin with one voter, which adds the others once they have caught up. A file means the
@@ -224,7 +237,7 @@ bool Timeline::condition_is_true(const Step& step) {
     if (!parts_.timing.refresh()) return true;
     if (!is_true(question, parts_.questions, servers_)) return false;
     const Duration waited = parts_.world.now() - condition_since_;
-    if (!step.within || waited <= *step.within) return true;
+    if (!step.within || waited <= *step.within || step.assume) return true;
     was_late_ = true;
     parts_.findings.unknown(kTimelineRule,
                             labelled(step, fmt::format("waited {} for {}, and {} are allowed; {}",

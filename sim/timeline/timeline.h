@@ -63,6 +63,8 @@ class Timeline {
     bool finished() const;
     // True if the steps after a failed one were left out.
     bool is_cut_short() const { return is_cut_short_; }
+    // The assumption that has not held, in words; empty if there is none.
+    const std::string& missed() const { return missed_; }
     // Ends the Always steps that are not for the recovery.
     void end_of_faults();
     // Nothing unless a step has failed. `story` is that of the scenario.
@@ -104,6 +106,7 @@ class Timeline {
     enum class Wait : uint8_t { GoesOn, Fails, Undecided };
 
     bool due(const Step& step);
+    void give_up_waiting(const Step& step, Wait wait);
     bool awaits_voters();
     bool is_forming() const;
     Progress progress_towards(const Expect& awaited) const;
@@ -145,6 +148,7 @@ class Timeline {
                         parts_.faults.ongoing(), steps_, causes_}};
     std::list<Watch> watches_;
     std::optional<Failure> first_failure_;  // a known one only if there is no other
+    std::string missed_;
     bool is_watching_ = false;
     bool has_watched_ = false;
     bool was_late_ = false;  // a step on real servers, so the later ones are not at their times

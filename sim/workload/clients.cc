@@ -597,6 +597,11 @@ void Clients::invoke_in_turn(Client::Extra operation) {
     clients_[first_extra(setup_)]->invoke(std::move(operation));
 }
 
+bool Clients::has_unsent() const {
+    const auto& in_turn = clients_[first_extra(setup_)];
+    return in_turn != clients_.back() && in_turn && in_turn->has_unsent();
+}
+
 void Clients::start_probe() {
     if (!clients_.back()->free()) return;
     clients_.back()->invoke({extra_command("probe", "healed"), ServerId(), false});

@@ -98,6 +98,7 @@ class Client final : public ClientTransport, private PatientLane::Host {
     // connection is broken. It notices that now.
     void check_connection(ServerId server);
     // True if no operation is open or waiting.
+    bool has_unsent() const { return !waiting_.empty(); }
     bool free() const { return waiting_.empty() && !open_; }
     // True if it also does not wait for another answer to a query.
     bool idle() const { return idle_; }
@@ -258,6 +259,8 @@ class Clients final : public ClientPort {
     uint64_t answers_since(std::size_t mark) const { return counts_.ok - marks_[mark].earlier; }
     // True if no operation is open.
     bool quiet() const { return counts_.open == 0; }
+    // True if an operation of a step still waits for those before it.
+    bool has_unsent() const;
     // True if, in addition, the workload is stopped or has sent all its operations.
     bool idle() const { return quiet() && (!running_ || unfinished_ == 0); }
 

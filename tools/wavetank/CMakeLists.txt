@@ -95,7 +95,7 @@ if(wavetank_IS_TOP_LEVEL)
     endforeach()
     add_test(NAME saved_application COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/saved_failures_test.sh application
              $<TARGET_FILE:wavetank> $<TARGET_FILE:student> $<TARGET_FILE:chat>)
-    foreach(part upgrade disks store deadlines habits requests options)
+    foreach(part upgrade disks store deadlines habits situation requests options)
         add_test(NAME verdict_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/verdict_test.sh ${part}
                  $<TARGET_FILE:wavetank>)
     endforeach()

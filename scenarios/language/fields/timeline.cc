@@ -181,6 +181,8 @@ class Timeline {
         block.read("may_be_idle", &step.may_be_idle);
         block.read("independent", &step.independent);
         read_time(block, around != nullptr, &step);
+        if (block.read("assume", &step.assume) && step.assume && !block.has("within"))
+            block.error("assume", "assume needs when and within; add them, or remove it");
         names_.add_step(block);
         const std::string action = block.chosen("action");
         if (action.empty() && !step.when) {
@@ -488,6 +490,7 @@ TextTree print_step(const Step& step, const LinkQuality& network) {
         tree.add("when", print_fields(*step.when, {}, *scenario::Condition::descriptor()));
         if (step.within) tree.add("within", *step.within);
     }
+    if (step.assume) tree.add("assume", true);
     if (step.may_be_idle) tree.add("may_be_idle", true);
     if (has_own_label(step)) tree.add("label", step.label);
     if (step.action) {

@@ -39,6 +39,9 @@ add_test(NAME student_without_effect COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/no_effe
          $<TARGET_FILE:student_that_goes_on>)
 add_test(NAME student_size_limit COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/size_limit.sh $<TARGET_FILE:wavetank>
          $<TARGET_FILE:student_with_size_limit>)
+add_test(NAME student_shrunk_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shrunk_tests.sh $<TARGET_FILE:wavetank> votes_for_anyone)
+add_test(NAME student_all_shrunk_tests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/shrunk_tests.sh $<TARGET_FILE:wavetank>)
+set_tests_properties(student_all_shrunk_tests PROPERTIES LABELS slow TIMEOUT 3600)
 add_test(NAME student_witness COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/witness.sh $<TARGET_FILE:wavetank>
          $<TARGET_FILE:student_with_witness>)
 foreach(part retry_loop refused_request early_findings)

@@ -26,9 +26,9 @@ using google::protobuf::TextFormat;
 
 // A command reads these, and no single run. verdict_test.sh and saved_failures_test.sh try them.
 const std::set<std::string> kForCommands = {
-    "Scenario.name",       "Scenario.story",      "Scenario.seed",       "Scenario.origin",
-    "Scenario.executable", "Scenario.matrix",     "Measurement.seeds",   "Measurement.figure",
-    "Measurement.variant", "KnownFailure.reason", "Scenario.conformance"};
+    "Scenario.name",       "Scenario.story",      "Scenario.seed",        "Scenario.origin",
+    "Scenario.executable", "Scenario.matrix",     "Measurement.seeds",    "Measurement.figure",
+    "Measurement.variant", "KnownFailure.reason", "Scenario.conformance", "Scenario.sample"};
 
 // Only stored files have it.
 const std::string kWithoutEffect = "Options.interim_leader";

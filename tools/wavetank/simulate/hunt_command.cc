@@ -297,11 +297,15 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
         program.err << lost->message << "\n";
         return kExitNotWritten;
     }
+    session.requirements = selected.value().skipped;
+    for (const Requirement& row : session.requirements) {
+        if (!results.value().add_problem(row)) return results.value().problem();
+    }
+    if (!searches) session.requirements.clear();  // they are among the problems
     Result<std::vector<Requirement>> rows =
         searches ? hunt.requirements() : results.value().problems();
     if (!rows.ok()) return rows.error();
     session.interrupted = runner.signal() != 0;
-    session.requirements = selected.value().skipped;
     std::ranges::move(rows.value(), std::back_inserter(session.requirements));
     const int code =
         report_hunt(program, runner, request.value(), hunt, results.value(), std::move(session));

@@ -34,9 +34,8 @@ Result<ShrinkRequest> read_shrink_request(const Arguments& given) {
 }
 
 // The command that runs the small scenario.
-std::string command_for(const Runner& runner, const std::string& file, uint64_t seed) {
-    std::string command =
-        fmt::format("{} run {} --seed {}", runner.options().program, path_word(file), seed);
+std::string command_for(const Runner& runner, const std::string& file) {
+    std::string command = fmt::format("{} run {}", runner.options().program, path_word(file));
     if (!runner.engine().system().empty()) command += " " + words_of(runner.engine().system());
     return command;
 }
@@ -97,7 +96,7 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
         program.err << *problem << "\n";
         return kExitNotWritten;
     }
-    program.out << "run it with:\n  " << command_for(runner, file, smallest.seed) << std::endl;
+    program.out << "run it with:\n  " << command_for(runner, file) << std::endl;
     return code;
 }
 
@@ -109,8 +108,9 @@ constexpr CommandRow kShrinkRows[] = {
        wavetank shrink FAILURE_FOLDER [OPTIONS]
 
 Finds the smallest scenario that fails in the same way as this run: with fewer
-servers, clients, faults and options, and with random faults turned into timed
-steps. FAILURE_FOLDER is a folder that 'run --out' wrote. The seed may also
+servers, clients, faults and options, and with random faults turned into steps.
+The result is a regression test: it names enough seeds to fail while the bug is
+there. FAILURE_FOLDER is a folder that 'run --out' wrote. The seed may also
 precede the scenario, without --seed.
 
 )"),

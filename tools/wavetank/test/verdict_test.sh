@@ -10,7 +10,7 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 cd "$folder"
 
-library() { cc -shared -fPIC -x c -I"$top/scenarios/systems/student" -I"$(dirname "$program")/library/include" -o "$1.so" -; }
+library() { cc -shared -fPIC -x c -I"$top" -I"$top/scenarios/systems/student" -I"$(dirname "$program")/library/include" -o "$1.so" -; }
 # student NAME DEFINITIONS AT_START BEFORE_MESSAGE
 student() {
     library "$1" <<END
@@ -94,6 +94,18 @@ END
     mv a.textproto files
     ends 0 run files --system ./store.so && says '^NOTE .*repeats'
     ends 2 run files --system ./store.so --strict-skipped
+    ends 0 hunt files --system ./store.so --duration 1ms --out first
+    echo 'story: "x" past_entries: 9' >files/b.textproto
+    ends 2 hunt files --system ./store.so --duration 1ms --out second --strict-skipped
+    ends 2 hunt --merge first --merge second --system ./store.so --out both && says 'left out: it needs'
+    # It answers no read of a key that was written.
+    library mute <<END
+#define wavetank_operation operate
+#include "$top/scenarios/systems/test/single_store.c"
+#undef wavetank_operation
+void wavetank_operation(void* host, uint64_t request, const wt_operation* it) { if (it->kind != WT_READ || store.count == 0) operate(host, request, it); }
+END
+    gives 2 mute "$one { keys: 1 mix { get: 1 put: 1 } operation_timeout: '50ms' }" --seeds 1..9 && says 'no read has returned a written value'
 }
 
 deadlines() {
@@ -146,6 +158,21 @@ habits() {
 }
 
 # What a command or a file asks for is not dropped.
+situation() {
+    local assumes='story: "x" duration: "1s" step { when { leader_is: 2 } within: "1s" assume: true }'
+    echo "$assumes step { expect { leader_is: 2 } may_be_idle: true } sample { seeds: 30 situations_min: 3 }" >a.textproto
+    ends 0 run a.textproto && says '30 runs'
+    ends 0 run a.textproto --seeds 41..42 && says '32 runs'
+    ends 2 run a.textproto --set sample.situations_min=25 && says 'it needs 25'
+    ends 0 run a.textproto --set sample.situations_min=25 --seed 5
+    ends 2 run a.textproto --set 'server_priority={ server: 2 priority: 0 }' && says 'line 1: the wait for'
+    ends 64 run a.textproto --set sample.situations_min=31 && says 'more than seeds'
+    ends 64 run a.textproto --set 'step[1].within=' && says 'assume needs'
+    # Without a sample, one run must reach it.
+    echo "${assumes/1s\" assume/1ms\" assume}" >a.textproto
+    ends 2 run a.textproto && says 'in 21 runs'
+}
+
 requests() {
     echo 'story: "x" duration: "1s"' >a.textproto
     ends 0 run a.textproto --matrix --row 2 --print-scenario --set network.loss=3% && says 'loss: "3%"'
@@ -157,6 +184,11 @@ requests() {
     echo 'step { pause { target { servers: 1 may_be_nobody: true } resume_after: "900h" } }' >>drawn.textproto
     ends 2 run drawn.textproto --seed 3 && says 'the recovery ended this fault'
     ends 2 run a.textproto --set servers=1 --set nemesis.one_way=1 && says 'one_way'
+    ends 2 run a.textproto --set nemesis.clog=1 --set 'nemesis.duration={ constant: "1ns" }' && says 'clog has had an effect'
+    ends 0 run a.textproto --set nemesis.clog=1
+    ends 2 run a.textproto --set network.loss=0.000001% && says 'rate loss has met no message'
+    ends 2 run a.textproto --set liveness.owed=false --set 'step[+]={ at: "990ms" invoke { count: 900 concurrent: false } }' && says 'sent all its'
+    ends 2 replay a.textproto --seed 1 --set liveness.owed=false --set liveness.leader_within=1ns
     ends 2 run a.textproto --set servers=1 --set network.loss=3% && says 'one server has no links'
     ends 2 run a.textproto --set clients.count=0 --set clients.rate=9 && says 'no client for this load'
     ends 1 run a.textproto --set 'measure.limit=write_latency.median < 1us' --set measure.seeds=1
