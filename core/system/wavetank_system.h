@@ -329,9 +329,8 @@ void wavetank_deadlock(void* server, char* text, size_t size);
  *
  * WT_MAY_EXPLAIN_FAILURE: a failure of the run shows the reason, too.
  * WT_VOIDS_FAILURE: the simulation may have caused a failure, so that becomes UNKNOWN.
- * WT_VOIDS_CRASHES: it stores data outside the simulation, so a run with a crash is UNKNOWN.
  * WT_UNMET: the scenario asks for it, so a file is UNKNOWN if all of its runs say this. */
-enum { WT_MAY_EXPLAIN_FAILURE = 1, WT_VOIDS_FAILURE = 2, WT_VOIDS_CRASHES = 3, WT_UNMET = 4 };
+enum { WT_MAY_EXPLAIN_FAILURE = 1, WT_VOIDS_FAILURE = 2, WT_UNMET = 3 };
 typedef struct wt_check {
     const char* what;
     const char* missing_because; /* NULL: it was checked */
@@ -370,7 +369,6 @@ void wavetank_hold_ups(const wt_hold_ups* now);
  * WT_PASSES_SYSTEM_CALLS: a library without wavetank_threads uses `system_call` for its sockets and
  * files. Any sync there also stores all earlier creations, renames and removals.
  * WT_EXACT_FOLDER_SYNCS: with that, each of these needs a sync of its folder, as fsync(2) says.
- * WT_SURVIVES_CRASHES: a crash only pauses a server, so a file that asks for one is UNKNOWN.
  * WT_NO_CAS: a whole store has only reads and writes, so it gets no WT_CAS.
  *
  * The other two are promises, which Wavetank then checks:
@@ -392,8 +390,7 @@ enum {
     WT_STOPS_ON_PURPOSE = 128,
     WT_PASSES_SYSTEM_CALLS = 256,
     WT_EXACT_FOLDER_SYNCS = 512,
-    WT_SURVIVES_CRASHES = 1024,
-    WT_NO_CAS = 2048
+    WT_NO_CAS = 1024
 };
 int wavetank_traits(void);
 

@@ -65,9 +65,6 @@ Result<SystemSetup> load_system(const LibraryPaths& paths, Duration timeout) {
     if (system.value().exports.operation != upgrade.value().exports.operation) {
         return Error{"--upgrade: only one of the two libraries exports wavetank_operation"};
     }
-    if (!system.value().exports.crashes || !upgrade.value().exports.crashes)
-        return Error{
-            "--upgrade: a Maelstrom node has no disk, from which the new version could start"};
     system.value().upgrade = upgrade.value().library;
     system.value().exports = system.value().exports & upgrade.value().exports;
     return system;

@@ -85,7 +85,6 @@ class Faults {
     // For faults that do not go through these functions.
     void log(Action action);
 
-    bool has_changed_disks() const { return disks_changed_; }
     const DiskHealth& health() const { return health_; }
     Campaigns& campaigns() { return campaigns_; }
     OngoingFaults& ongoing() { return ongoing_; }

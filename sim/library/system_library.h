@@ -101,7 +101,6 @@ class SystemLibrary {
                 .own_clocks = (own & WT_SHARES_CLOCK) == 0,
                 .hold_ups = hold_ups != nullptr && (own & WT_HOLDS_UP) != 0,
                 .own_linux = is_sealed_,
-                .crashes = (own & WT_SURVIVES_CRASHES) == 0,
                 .replaces_leaders = (own & WT_REPLACES_USELESS_LEADERS) != 0,
                 .completes_orders = (own & WT_COMPLETES_ORDERS) != 0};
     }

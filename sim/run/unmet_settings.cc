@@ -53,17 +53,6 @@ bool ignores_snapshot_entries(const Setup& setup, const World& world) {
            entries > 0 && world.highest_applied().value() / 2 > entries;
 }
 
-// Its place in the file; empty if there is none.
-std::string first_crash(const Setup& setup) {
-    for (const Step& step : setup.timeline) {
-        if (step.action && std::holds_alternative<Crash>(*step.action) && !step.may_be_idle)
-            return place_in_file(step);
-    }
-    const NemesisSetup of = setup.nemesis.value_or(NemesisSetup());
-    const bool crashes = (of.crash | of.crash_leader | of.crash_several | of.crash_loop) != 0;
-    return crashes ? place_of(setup, "nemesis") : "";
-}
-
 // Collects the names of the options that differ from their defaults.
 struct ChangedOptions {
     const Options& options;
@@ -232,8 +221,6 @@ std::vector<Unmet> unmet_settings(const Setup& setup, const World& world, Findin
            "no snapshot was taken; remove snapshot");
     add_if(nemesis.old_messages > 0 && !world.held_messages().has_released(), of_nemesis,
            "no message that old_messages held back has arrived; set a longer duration");
-    const std::string crash = can.crashes ? "" : first_crash(setup);
-    add_if(!crash.empty(), crash, "a crash only pauses a server of this system; write pause", true);
     add_if(ignores_snapshot_entries(setup, world), place_of(setup, "options"),
            "the library takes no snapshots; remove snapshot_entries", true);
     const LivenessSetup& liveness = setup.liveness;

@@ -18,8 +18,8 @@ namespace wavetank {
 namespace {
 
 // Adds what the library says about its own checks (wavetank_checks). That may turn a failure into
-// Unknown. `has_hit_disks`: the run had a crash or a fault of a disk.
-void add_check_of_library(const wt_check& own, bool has_hit_disks, RunRecord* record) {
+// Unknown.
+void add_check_of_library(const wt_check& own, RunRecord* record) {
     const char* because = own.missing_because;
     const Check check{printable(own.what), printable(because == nullptr ? "" : because),
                       because != nullptr};
@@ -28,16 +28,8 @@ void add_check_of_library(const wt_check& own, bool has_hit_disks, RunRecord* re
                                         check.what + ": " + check.missing_because, true});
     }
     if (std::ranges::count(record->checks, check) == 0) record->checks.push_back(check);
-    if (because != nullptr && own.effect == WT_VOIDS_CRASHES && has_hit_disks &&
-        record->verdict() == Verdict::Pass) {
-        record->findings.push_back(
-            {.oracle = std::string(kJudgementRule),
-             .kind = Finding::Kind::Doubt,
-             .message = "crashes and disk faults were not tested: " + check.missing_because,
-             .at = record->ended});
-    }
     if (because == nullptr || record->verdict() != Verdict::Fail) return;
-    if (own.effect == WT_MAY_EXPLAIN_FAILURE || own.effect == WT_VOIDS_CRASHES) {
+    if (own.effect == WT_MAY_EXPLAIN_FAILURE) {
         Finding& failure = record->findings.front();
         failure.facts.push_back({"note", check.missing_because, failure.event});
     } else if (own.effect == WT_VOIDS_FAILURE) {
@@ -57,11 +49,11 @@ void add_check_of_library(const wt_check& own, bool has_hit_disks, RunRecord* re
 }
 
 // `library` may be null.
-void add_checks_of(const SystemLibrary* library, bool has_hit_disks, RunRecord* record) {
+void add_checks_of(const SystemLibrary* library, RunRecord* record) {
     if (library == nullptr) return;
     const wt_check* all = nullptr;
     const std::size_t count = library->checks == nullptr ? 0 : library->checks(&all);
-    for (std::size_t i = 0; i < count; ++i) add_check_of_library(all[i], has_hit_disks, record);
+    for (std::size_t i = 0; i < count; ++i) add_check_of_library(all[i], record);
 }
 
 // An executable is checked like a library, but its user has written none. reports/checks.cc gives
@@ -82,7 +74,7 @@ void add_checks_of_executable(const std::vector<wt_check>& own, bool is_unsafe, 
     const bool lacks_progress = record->verdict() != Verdict::Pass && !is_unsafe;
     for (const wt_check& check : own) {
         if (check.effect != WT_VOIDS_FAILURE || lacks_progress)
-            add_check_of_library(check, false, record);
+            add_check_of_library(check, record);
     }
 }
 
@@ -362,7 +354,7 @@ RunRecord Simulation::Impl::finish() {
     blame_deadlock(world_, record.findings);
     record.ended = world_.now();
     for (const SystemLibrary* library : {library_.get(), upgrade_.get()})
-        add_checks_of(library, world_.counts().crashes > 0 || faults_.has_changed_disks(), &record);
+        add_checks_of(library, &record);
     if (executable_) add_checks_of_executable(executable_->checks(), findings_.unsafe(), &record);
     for (const Finding& known : findings_.known()) record.findings.push_back(known);
     record.digest = world_.digest();

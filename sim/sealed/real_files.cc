@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/mman.h>
 
 #include <algorithm>
@@ -127,6 +128,7 @@ std::map<std::string, uint64_t> RealFiles::digests() const {
     for (const auto& [path, node] : nodes_) {
         if (node && node->was_opened && !node->real.empty() && path != kLibraryCache)
             all[path] = hash_of_file(*node);
+        if (node && node->hash_of_names) all[path] = *node->hash_of_names;
     }
     return all;
 }
@@ -248,7 +250,7 @@ OwnedDescriptor RealFiles::open(Node& file) {
     return is_written ? std::move(memory) : OwnedDescriptor();
 }
 
-std::vector<std::string> RealFiles::names_in(const Node& folder) {
+std::vector<std::string> RealFiles::names_in(Node& folder) {
     std::set<std::string> names;
     std::error_code error;
     for (std::filesystem::directory_iterator each(folder.real, error), end; each != end;
@@ -263,6 +265,7 @@ std::vector<std::string> RealFiles::names_in(const Node& folder) {
     }
     std::vector<std::string> all = {".", ".."};
     all.insert(all.end(), names.begin(), names.end());
+    folder.hash_of_names = hash_bytes(fmt::to_string(fmt::join(all, "/")));
     return all;
 }
 

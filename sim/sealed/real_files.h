@@ -32,7 +32,7 @@ class RealFiles {
  public:
     explicit RealFiles(const std::vector<ReadablePath>& named);
 
-    // A hash of the content of each file that was opened so far, by the path that processes see.
+    // A hash of the content of each file or folder that was opened so far, by the path that processes see.
     std::map<std::string, uint64_t> digests() const;
 
     // The rest is for the processes.
@@ -45,6 +45,7 @@ class RealFiles {
         std::string text = {};    // the target of a link, or the content of a made-up file
         struct stat status = {};  // without a type if there is no such file
         bool was_opened = false;
+        std::optional<uint64_t> hash_of_names = {};  // of a folder that was listed
 
         bool is(mode_t type) const { return (status.st_mode & S_IFMT) == type; }
     };
@@ -59,7 +60,7 @@ class RealFiles {
     // Requires a regular file. It is none if the machine refuses.
     OwnedDescriptor open(Node& file);
     // Requires a folder. They are sorted, and begin with "." and "..".
-    std::vector<std::string> names_in(const Node& folder);
+    std::vector<std::string> names_in(Node& folder);
     // Null if the path is the simulated Linux's. Requires a path as `Found` has it.
     Node* node_at(const std::string& path);
     // True if the machine has a file at this path, and a process that looks for it probably needs

@@ -35,7 +35,6 @@ struct LibraryExports {
     bool own_clocks = true;  // not WT_SHARES_CLOCK
     bool hold_ups = false;
     bool own_linux = false;  // it may make calls on the simulated Linux
-    bool crashes = true;     // not WT_SURVIVES_CRASHES
     // Its promises (wavetank_traits).
     bool replaces_leaders = false;
     bool completes_orders = false;
@@ -65,7 +64,6 @@ struct LibraryExports {
                                                         &LibraryExports::completes_orders,
                                                         &LibraryExports::demotion,
                                                         &LibraryExports::own_linux,
-                                                        &LibraryExports::crashes,
                                                         &LibraryExports::cas};
 };
 
@@ -77,7 +75,6 @@ struct Capabilities {
     bool simulated = false;
     bool own_clocks = false;  // each server reads a simulated clock of its own
     bool hold_ups = false;    // it has goroutines that a scenario can hold up
-    bool crashes = false;     // a crash erases its memory
     bool sockets = false;     // its servers talk over simulated TCP
     // Faults of files have an effect (DiskChangeFacts::needs_sqlite).
     bool has_files = false;
@@ -138,7 +135,6 @@ struct Capabilities {
 constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
     return {.simulated = true,
             .own_clocks = true,
-            .crashes = true,
             .has_files = has_files,
             .disk_errors = true,
             .disk_damage = true,
@@ -176,7 +172,6 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
     return {.simulated = true,
             .own_clocks = has.own_clocks,
             .hold_ups = has.hold_ups,
-            .crashes = has.crashes,
             .sockets = has.habits.uses_sockets,
             .has_files = true,
             .disk_errors = has.disk_errors || has.habits.syncs_files,
@@ -201,8 +196,7 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
 
 // They show only their status.
 constexpr Capabilities capabilities_of_real_servers(bool on_this_machine) {
-    return {.crashes = true,
-            .shows_state = true,
+    return {.shows_state = true,
             .shows_indexes = true,
             .shows_leader = true,
             .uses_our_machine = true,

@@ -23,7 +23,7 @@ pub const OWN_SOCKETS_AND_FILES: i32 = 4;
 /// For [`ThreadedServer::threads`]: a new name is durable after any sync, not only after that of its folder.
 pub const SYNCS_COVER_ALL_NAMES: i32 = 8;
 /// For [`Server::traits`]: a store has only reads and writes, so it gets no [`Operation::CompareAndSet`].
-pub const NO_CAS: i32 = 2048;
+pub const NO_CAS: i32 = 1024;
 
 #[repr(u32)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -68,9 +68,6 @@ disks() {
     student real '' 'fclose(fopen("vote", "w"))'
     gives 0 real "$crash"
     [[ ! -e vote ]] || fail "a write has reached the real machine"
-    student pauses 'int wavetank_traits(void) { return WT_SURVIVES_CRASHES; }'
-    gives 2 pauses "$crash" && says 'line 1: a crash only pauses'
-    gives 2 pauses 'duration: "2s" nemesis { crash: 1 }' && says 'line 1: nemesis: a crash only pauses'
     student lacks 'size_t wavetank_checks(const wt_check** all) { static wt_check one = {"it", "we lack it", WT_UNMET}; *all = &one; return 1; }'
     gives 2 lacks 'duration: "1s"' && says 'it: we lack it'
     gives 2 needs_order 'duration: "2s" nemesis { clog: 1 change_members: 5 }' && says 'line 1: nemesis: .* change_members'

@@ -92,6 +92,11 @@ gives 0 THREADS cancel
 gives 0 THREADS large_stack
 echo 'story: "x" duration: "1s" clients { count: 0 } liveness { owed: false }' >three.textproto
 gives 0 THREADS c_library three
+cc -fsanitize=address -D_GNU_SOURCE -shared -fPIC -I "$root/core/system" "$here/machine.c" -o asan.so
+if ! grep -q __asan_init "$program"; then
+    CASE=nothing ends 64 run plain.textproto --system ./asan.so && says 'LD_PRELOAD='
+    CASE=nothing LD_PRELOAD=$(cc -print-file-name=libasan.so) ASAN_OPTIONS=detect_leaks=0 ends 0 run plain.textproto --system ./asan.so
+fi
 echo 'void _ZN6google8protobuf23ShutdownProtobufLibraryEv(void) {}' >protobuf.c
 cc -D_GNU_SOURCE -DGO -shared -fPIC -I "$root/core/system" "$here/machine.c" protobuf.c -o protobuf.so
 CASE=nothing ends 64 run plain.textproto --system ./protobuf.so && says 'its own Protobuf'
