@@ -108,11 +108,11 @@ void StepCauses::add(const Step& step) {
 Activity StepCauses::so_far() const {
     Activity all{counts_, world_.counts().elections_won, clients_.counts().ok,
                  clients_.counts().writes_ok};
-    for (const auto& [key, entry] : world_.requirements().entries()) {
-        // The entry after these is for aimed faults, which their own kinds have counted.
-        if (key.first == RequirementKind::OfFault && key.second <= std::size(kNemesisFaults))
-            all.causes[static_cast<std::size_t>(CauseKind::RandomFault)] += entry.times_begun;
-    }
+    const auto& entries = world_.requirements().entries();
+    // The entry after these is for aimed faults, which their own kinds have counted.
+    const auto end = entries.upper_bound({RequirementKind::OfFault, std::size(kNemesisFaults)});
+    for (auto each = entries.lower_bound({RequirementKind::OfFault, 0}); each != end; ++each)
+        all.causes[static_cast<std::size_t>(CauseKind::RandomFault)] += each->second.times_begun;
     return all;
 }
 

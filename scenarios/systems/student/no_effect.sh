@@ -14,5 +14,6 @@ step { after: "10s" expect { metric: DISK_STOPS min: 1 } }
 END
 for deed in nothing locks aborts exits talks spins answers_nobody shows_nonsense; do
     GOES_ON=$deed ends 0 run disks.textproto --system "$2" --seeds 1..2 --jobs 1 --digests "$deed"
+    is_silent_on 'library damages'
     cmp nothing "$deed"
 done

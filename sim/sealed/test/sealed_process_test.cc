@@ -177,6 +177,7 @@ TEST(RealFiles, AreListedInOrderWithoutThoseLeftOut) {
     NodeForTests node({{folder.path(), "/project"}, {"", "/project/failures"}});
     EXPECT_EQ(node.run({{"ls", "-U", "/project"}}), kSucceeds) << node.errors;
     EXPECT_EQ(node.output, "a\nb\nc\n");
+    EXPECT_TRUE(node.files.digests().contains("/project"));
 }
 
 }  // namespace
