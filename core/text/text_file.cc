@@ -2,6 +2,7 @@
 #include "core/text/text_file.h"
 
 #include <fmt/format.h>
+#include <iconv.h>
 #include <isa-l/igzip_lib.h>
 #include <sys/stat.h>
 
@@ -12,6 +13,7 @@
 #include <memory>
 #include <utility>
 
+#include "core/base/text.h"
 #include "core/text/characters.h"
 
 namespace wavetank {
@@ -177,6 +179,56 @@ uint64_t line_after(std::string_view text) {
     return 1 + static_cast<uint64_t>(std::count(text.begin(), text.end(), '\n'));
 }
 
+bool is_ascii(std::string_view text) {
+    return std::ranges::all_of(text, [](char byte) { return (byte & 0x80) == 0; });
+}
+
+// Appends the text as UTF-8 to `out`, unless that is null. False if it is not in this encoding.
+bool decode(std::string_view text, const char* encoding, std::string* out) {
+    const iconv_t converter = iconv_open("UTF-8", encoding);
+    if (reinterpret_cast<intptr_t>(converter) == -1) return false;
+    char* next = const_cast<char*>(text.data());
+    std::size_t left = text.size();
+    for (bool goes_on = true; goes_on && left > 0;) {
+        char part[4096];
+        char* end = part;
+        std::size_t room = sizeof(part);
+        goes_on = iconv(converter, &next, &left, &end, &room) != SIZE_MAX || errno == E2BIG;
+        if (out != nullptr) out->append(part, end);
+    }
+    iconv_close(converter);
+    return left == 0;
+}
+
+bool is_utf8(std::string_view text) {
+    return is_ascii(text) || decode(text, "UTF-8", nullptr);
+}
+
+// Line by line, because files that were joined may have both encodings.
+std::optional<TextProblem> decode_windows_1252(std::string& bytes, bool was_wide) {
+    if (is_utf8(bytes)) return std::nullopt;
+    std::string text;
+    for (const std::string_view line : lines_of(bytes)) {
+        // Of a line without any UTF-8, only ASCII and the bytes of U+FFFD remain.
+        const auto has_utf8 = [&] {
+            return std::ranges::any_of(printable(line), [](char byte) {
+                return (byte & 0x80) != 0 && std::strchr("\ufffd", byte) == nullptr;
+            });
+        };
+        if (is_utf8(line)) {
+            text += line;
+        } else if (was_wide || has_utf8() || !decode(line, "WINDOWS-1252", &text)) {
+            return TextProblem{
+                line_after(text),
+                "the line is neither UTF-8 nor Windows-1252; save the file as UTF-8"};
+        }
+        text += '\n';
+    }
+    if (!bytes.ends_with('\n')) text.pop_back();
+    bytes = std::move(text);
+    return std::nullopt;
+}
+
 }  // namespace
 
 bool is_plain(std::string_view bytes) {
@@ -187,7 +239,7 @@ bool is_plain(std::string_view bytes) {
         if (at == 0 || bytes[at - 1] == '\n') return false;
     }
     return other_format_of(bytes) == nullptr && !wide_encoding_of(bytes) &&
-           !bytes.ends_with(kEndOfDosFile);
+           !bytes.ends_with(kEndOfDosFile) && is_utf8(bytes);
 }
 
 std::optional<TextProblem> make_plain(std::string& bytes, const TextKind& kind) {
@@ -207,7 +259,7 @@ std::optional<TextProblem> make_plain(std::string& bytes, const TextKind& kind) 
         return TextProblem{line_after(std::string_view(bytes).substr(0, zero)),
                            "a zero byte: the file is binary, is damaged, or mixes encodings"};
     }
-    if (!wide || is_whole) return std::nullopt;
+    if (!wide || is_whole) return decode_windows_1252(bytes, wide.has_value());
     return TextProblem{line_after(bytes),
                        fmt::format("the file begins in UTF-{}, but is cut or ends in another "
                                    "encoding; save all of it as UTF-8",

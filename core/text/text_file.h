@@ -1,7 +1,7 @@
 // The reader of all text files that people write. However a file was saved, the parsers get *plain
 // text*: UTF-8 without byte order marks and zero bytes, with "\n" as its line end. The first bytes
-// tell the form, not the name of the file: gzip, and UTF-16 or UTF-32 with or without a mark. Bytes
-// that are no UTF-8, as in Latin-1, stay as they are.
+// tell the form, not the name of the file: gzip, and UTF-16 or UTF-32 with or without a mark. A
+// line that is no UTF-8 is read as Windows-1252, which includes Latin-1.
 #pragma once
 
 #include <cstdint>

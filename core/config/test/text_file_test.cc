@@ -37,8 +37,14 @@ TEST(TextFile, EverySavedFormGivesTheSameText) {
         EXPECT_EQ(plain_or_problem(saved), text) << "seed " << seed;
         EXPECT_EQ(is_plain(saved), saved == text) << "seed " << seed;
     }
-    EXPECT_EQ(plain_or_problem("\ufeffa\r\r\n\ufeffb\rcaf\xe9\n\x1a"), "a\nb\ncaf\xe9\n");
+    EXPECT_EQ(plain_or_problem("\ufeffa\r\r\n\ufeffb\rcaf\xe9\n\x1a"), "a\nb\ncafé\n");
     EXPECT_EQ(plain_or_problem(gzipped("a") + gzipped("") + std::string(500, '\0')), "a");
+}
+
+TEST(TextFile, Windows1252IsDecodedOrRefused) {
+    EXPECT_EQ(plain_or_problem("Z\xfcrich \x96 5 \x80\nZürich"), "Zürich – 5 €\nZürich");
+    for (const char* text : {"a\nno letter: \x81", "a\nZ\xfcrich and Zürich\n"})
+        EXPECT_THAT(plain_or_problem(text), HasSubstr("line 2: the line is neither UTF-8"));
 }
 
 TEST(TextFile, DamageIsNeverReadAsAShorterText) {
