@@ -37,7 +37,8 @@ std::optional<KvFunction> function_of(std::string_view name, HistoryModel model)
 // Explains why the model does not have this function.
 std::string no_function(const std::string& name, HistoryModel model) {
     if (name == ":txn") return ":txn is a transaction; Elle judges histories of transactions";
-    return fmt::format("{} is not an operation of the {}", name,
+    return fmt::format("{} is not an operation of the {}",
+                       name.find_first_not_of(": \t") == std::string::npos ? "an empty :f" : name,
                        model == HistoryModel::Register
                            ? "register, which has :read, :write and :cas"
                            : "key-value model, which has :get, :put, :append, :cas and :delete");

@@ -194,6 +194,7 @@ TEST(ReadHistory, WhatIsWrongIsSaidWithItsLine) {
         {"{:process 0 :type :invoke}", "line 1: an event has an :f"},
         {"{:process 0 :type :invoke :f :txn :value []}",
          "line 1: :txn is a transaction; Elle judges"},
+        {R"({"process": 0, "type": "invoke", "f": ""})", "line 1: an empty :f is not"},
         {"{:process 0 :type :invoke :f :push}",
          "line 1: :push is not an operation of the register"},
         {"{\"process\": 0, \"type\": \"invoke\"}", "an event has an :f, such as :read; in JSON"},
