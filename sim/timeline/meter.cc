@@ -35,6 +35,20 @@ bool is_load_ending(const WorkloadSetup& workload, const Clients& clients) {
                                   sent * 2 / lanes >= workload.operations_max);
 }
 
+// True for a fault that stays until it is ended, and false for one that happens once.
+bool lasts(const Action& fault) {
+    if (const auto* disk = std::get_if<ChangeDisk>(&fault))
+        return disk->change.kind == DiskChangeKind::Slow;
+    return std::holds_alternative<Crash>(fault) || std::holds_alternative<Pause>(fault) ||
+           std::holds_alternative<Partition>(fault) || std::holds_alternative<ChangeLinks>(fault) ||
+           std::holds_alternative<StallDisk>(fault);
+}
+
+std::string in_warm_up(const Step& step) {
+    return place_in_file(step) +
+           " acts in the warm-up, which is not measured; shorten measure.warmup";
+}
+
 }  // namespace
 
 Meter::Meter(const Setup& setup, const World& world, Clients& clients, bool takes_all)
@@ -151,15 +165,25 @@ void Meter::on_step(const Step& step) {
         is_warm_ = true;
         return;
     }
-    // A fault that is there from the start, and outlasts the warm-up, is a condition of the run.
+    if (!is_disturbed_ || !gap_.empty()) return;
+    // A fault that outlasts the warm-up is a condition of the run.
+    const bool is_at_start = world_.now() == Instant();
     const std::optional<Duration> span = planned_span_of(*step.action);
-    const bool is_condition = world_.now() == Instant() && (!span || *span > setup_.measure.warmup);
-    if (is_condition || !is_disturbed_ || !gap_.empty()) return;
-    gap_ =
-        place_in_file(step) + " acts in the warm-up, which is not measured; shorten measure.warmup";
+    const bool outlasts = span ? world_.now() + *span > Instant() + setup_.measure.warmup
+                               : is_at_start || (role == FaultRole::Begins && lasts(*step.action));
+    if (!outlasts) gap_ = in_warm_up(step);
+    if (!is_at_start && first_in_warm_up_ == nullptr) {
+        first_in_warm_up_ = &step;
+        elections_before_it_ = world_.counts().elections_won;
+    }
 }
 
 void Meter::begin() {
+    // A fault that has cost the cluster its leader has had its main effect in the warm-up.
+    if (!began_ && first_in_warm_up_ != nullptr && gap_.empty() &&
+        (!had_leader_ ||
+         world_.counts().elections_won > std::max<uint64_t>(elections_before_it_, 1)))
+        gap_ = in_warm_up(*first_in_warm_up_);
     began_ = world_.now();
     answers_at_begin_ = clients_.counts().ok;
     elections_at_begin_ =

@@ -96,6 +96,8 @@ class Meter final : public OperationTimer {
     const Step* last_fault_ = nullptr;
     Instant last_fault_at_;
     uint64_t elections_at_fault_ = 0;
+    const Step* first_in_warm_up_ = nullptr;  // of the faults after time 0
+    uint64_t elections_before_it_ = 0;
     std::string gap_;
 
     std::optional<Instant> began_;
