@@ -90,8 +90,12 @@ class Bench(unittest.TestCase):
                 UPDATE more SET place = NULL, servers = 5, problem = 'no leader';
                 INSERT INTO sample SELECT * FROM more""")
         self.call(WAVETANK, "bench", "show", "old", "same", "--loss-max", "10", code=2)
-        self.assertIn("-50.0 %", self.call(WAVETANK, "bench", "show", "old", "slow").stdout)
+        self.assertIn(" 0.500 ", self.call(WAVETANK, "bench", "show", "old", "slow").stdout)
         self.call(WAVETANK, "bench", "show", "old", "--loss-max", "10", code=64)
+        self.call(WAVETANK, "bench", "show", "slow", "--baseline", "old", "--loss-max", "10", code=1)
+        pooled = self.call(WAVETANK, "bench", "show", "old,same", "slow,noisy", "--loss-max", "10",
+                           code=2)
+        self.assertIn("old +1", pooled.stdout)
 
     def test_each_number_of_messages_is_measured(self):
         ended = self.measure(*ONE_CELL, "--messages", "1,30", "--warmup-messages", "5")

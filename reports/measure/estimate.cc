@@ -3,12 +3,10 @@
 // Student's, and that of a share is Wilson's, which also has a width at 0 and 100 %.
 #include "reports/measure/estimate.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 
-#include "reports/throughput/throughput_table.h"
+#include "reports/throughput/change.h"
 
 namespace wavetank {
 namespace {
@@ -24,10 +22,8 @@ std::optional<Estimate::Interval> interval_of_mean(const FigureHistogram& values
         const double distance = in_units(bucket.most) - mean;
         squares += distance * distance * static_cast<double>(bucket.count);
     }
-    const auto freedom = static_cast<double>(values.count() - 1);
-    // Student's quantile, within 1 % from four degrees of freedom on.
-    const double factor = kNormalQuantile + 2.4 / freedom + 3.3 / (freedom * freedom);
-    const double half = factor * std::sqrt(squares / freedom / (freedom + 1));
+    const auto count = static_cast<double>(values.count());
+    const double half = errors_in_interval(count) * std::sqrt(squares / count / (count - 1));
     return Estimate::Interval{std::max(mean - half, 0.0), mean + half};
 }
 
@@ -66,19 +62,6 @@ Estimate estimate(const FigureHistogram& values, const FigureFacts& figure,
     found.interval =
         statistic.share ? interval_of_quantile(values, *statistic.share) : interval_of_mean(values);
     return found;
-}
-
-std::string number_text(double value, int digits) {
-    constexpr int kDecimalsMax = 6;
-    double enough = 1;
-    for (int i = 1; i < digits; ++i) enough *= 10;
-    int decimals = 0;
-    for (double scaled = value; scaled > 0 && scaled < enough - 0.05 && decimals < kDecimalsMax;
-         scaled *= 10) {
-        ++decimals;
-    }
-    if (decimals > 0 && value != std::floor(value)) return fmt::format("{:.{}f}", value, decimals);
-    return whole_text(static_cast<uint64_t>(std::round(value)));
 }
 
 }  // namespace wavetank

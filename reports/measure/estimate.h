@@ -27,7 +27,4 @@ double in_units(uint64_t millionths);
 Estimate estimate(const FigureHistogram& values, const FigureFacts& figure,
                   const Statistic& statistic);
 
-// With at least `digits` significant digits, and commas between thousands: "0.0853", "12,345".
-std::string number_text(double value, int digits = 3);
-
 }  // namespace wavetank

@@ -81,23 +81,26 @@ std::vector<JudgedLimit> judged_limits(const MeasuredCell& cell) {
     return judged;
 }
 
+// With only one figure, the measured time was zero.
+bool has_all_figures(const MeasuredCell& cell) {
+    return runs_with(cell, "measured_time") >= cell.planned && cell.values.size() > 1 &&
+           cell.gaps.empty();
+}
+
 std::vector<Requirement> results_of(const Measured& measured) {
     std::vector<Requirement> results;
     for (const MeasuredCell& cell : measured.cells) {
         const std::string own = name_of(measured, cell);
         const std::string name = measured.title + (own.empty() ? "" : ", " + own);
-        // With only one figure, the measured time was zero.
-        const bool lacks_figures = runs_with(cell, "measured_time") < cell.planned ||
-                                   cell.values.size() <= 1 || !cell.gaps.empty();
         using enum Requirement::State;
         Requirement runs{RequirementKind::OfRuns,
                          name,
                          cell.file,
                          "runs",
-                         cell.verdicts.failed > 0                     ? Broken
-                         : cell.verdicts.unknown > 0 || lacks_figures ? Open
-                         : cell.with_known_failure > 0                ? Waived
-                                                                      : Met,
+                         cell.verdicts.failed > 0                              ? Broken
+                         : cell.verdicts.unknown > 0 || !has_all_figures(cell) ? Open
+                         : cell.with_known_failure > 0                         ? Waived
+                                                                               : Met,
                          fmt::to_string(fmt::join(remarks_of(measured, cell), "; "))};
         if (cell.problem)
             runs.command = fmt::format("{} run {} --seed {}", shell_quoted(measured.program),
@@ -110,6 +113,8 @@ std::vector<Requirement> results_of(const Measured& measured) {
             results.push_back(std::move(row));
         }
     }
+    for (Requirement& row : loss_requirements(measured.comparison))
+        results.push_back(std::move(row));
     return results;
 }
 

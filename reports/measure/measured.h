@@ -11,6 +11,7 @@
 #include "reports/limits.h"
 #include "reports/measure/estimate.h"
 #include "reports/session.h"
+#include "reports/throughput/change.h"
 #include "sim/figures/figures.h"
 
 namespace wavetank {
@@ -60,6 +61,8 @@ struct Measured {
     std::vector<MeasuredCell> cells;
     StepFigures of_steps = {};  // of all cells
     KnownFailures known = {};
+    std::string build = {};  // of Wavetank, and of what else was measured
+    Comparison comparison = {};
 
     FigureFacts facts_of(const std::string& figure) const { return figure_facts(figure, of_steps); }
 };
@@ -67,7 +70,10 @@ struct Measured {
 // A limit is Unknown if it is not broken, but values of some runs are missing.
 std::vector<JudgedLimit> judged_limits(const MeasuredCell& cell);
 
-// The runs of each cell as one row, each of its limits, and its other requirements.
+// True if the figures cover all runs that were planned, and all their faults.
+bool has_all_figures(const MeasuredCell& cell);
+
+// The runs of each cell as one row, each of its limits, its other requirements, and the losses.
 std::vector<Requirement> results_of(const Measured& measured);
 
 // Of all runs and limits.

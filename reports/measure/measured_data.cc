@@ -15,8 +15,6 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr int kDataVersion = 1;
-
 double with_six_decimals(double value) {
     return std::round(value * 1e6) / 1e6;
 }
@@ -60,6 +58,7 @@ Json cell_json(const Measured& measured, const MeasuredCell& cell) {
     out["runs"] = cell.runs();
     out["failed"] = cell.verdicts.failed;
     out["unknown"] = cell.verdicts.unknown;
+    out["complete"] = has_all_figures(cell);
     if (cell.problem) out["seed_that_did_not_pass"] = cell.problem->seed;
     out["remarks"] = Json::array();
     for (const std::string& remark : remarks_of(measured, cell)) {
@@ -82,12 +81,12 @@ Json cell_json(const Measured& measured, const MeasuredCell& cell) {
 std::string measured_csv(const Measured& measured) {
     std::string out;
     for (const std::string& dimension : measured.dimensions) out += csv_word(dimension) + ",";
-    out += "figure,unit,statistic,value,low,high,values,runs,failed,unknown\n";
+    out += "figure,unit,statistic,value,low,high,values,runs,failed,unknown,build\n";
     for (const MeasuredCell& cell : measured.cells) {
         std::string place;
         for (const std::string& coordinate : cell.coordinates) place += csv_word(coordinate) + ",";
-        const std::string runs =
-            fmt::format("{},{},{}", cell.runs(), cell.verdicts.failed, cell.verdicts.unknown);
+        const std::string runs = fmt::format("{},{},{},{}", cell.runs(), cell.verdicts.failed,
+                                             cell.verdicts.unknown, csv_word(measured.build));
         if (cell.values.empty()) out += fmt::format("{},,,,,,0,{}\n", place, runs);
         for (const auto& [name, values] : cell.values) {
             const FigureFacts facts = measured.facts_of(name);
@@ -108,11 +107,20 @@ std::string measured_csv(const Measured& measured) {
 
 std::string measured_json(const Measured& measured) {
     Json out;
-    out["version"] = kDataVersion;
+    out["version"] = kMeasuredDataVersion;
     out["title"] = printable(measured.title);
+    out["build"] = printable(measured.build);
     out["verdict"] = name_of(verdict_of(measured));
     for (const MeasuredCell& cell : measured.cells)
         out["cells"].push_back(cell_json(measured, cell));
+    const Comparison& comparison = measured.comparison;
+    if (!comparison.baseline.empty()) out["baseline"] = printable(comparison.baseline);
+    for (const Change& change : comparison.changes) {
+        Json& entry = out["changes"].emplace_back(change_json(comparison, change));
+        entry["settings"] = Json::object();
+        for (std::size_t i = 0; i < change.keys.size(); ++i)
+            entry["settings"][printable(measured.dimensions[i])] = printable(change.keys[i].second);
+    }
     return out.dump(1) + "\n";
 }
 

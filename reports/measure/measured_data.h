@@ -8,6 +8,8 @@
 
 namespace wavetank {
 
+inline constexpr int kMeasuredDataVersion = 1;
+
 // A line for each cell, figure and statistic. `low` and `high` are the ends of the interval.
 std::string measured_csv(const Measured& measured);
 // An object for each cell, also with its limits and remarks.

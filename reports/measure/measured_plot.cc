@@ -12,6 +12,7 @@
 
 #include "core/base/text.h"
 #include "reports/throughput/gnuplot.h"
+#include "reports/throughput/throughput_table.h"
 
 namespace wavetank {
 namespace measure_plot {
@@ -342,8 +343,8 @@ void Plot::add_curves(const std::vector<FigureChoice>& choices) {
 }
 
 std::vector<std::string> Plot::notes() const {
-    std::string text =
-        fmt::format("{}, simulated with {}.", measured_.title, seeds_text(measured_));
+    std::string text = fmt::format("{}, simulated with {}. Build: {}.", measured_.title,
+                                   seeds_text(measured_), measured_.build);
     if (has_curves_) text += " Medians, unless a title says otherwise.";
     if (has_intervals_) text += " Error bars, where drawn, are 95 % confidence intervals.";
     if (!of_few_values_.empty()) {

@@ -186,6 +186,9 @@ std::vector<ThroughputGrid> grids_of(const Measured& measured, std::size_t width
         }
         grids.push_back(grid_of(table.title, columns));
     }
+    if (measured.comparison.changes.empty()) return grids;
+    grids.push_back(change_grid(measured.comparison));
+    grids.back().caption.clear();  // it is among the explanations, which are wrapped
     return grids;
 }
 
@@ -221,6 +224,9 @@ std::vector<std::string> explanations(const Measured& measured) {
     };
     if (!std::ranges::all_of(measured.figures, is_pooled)) lines.emplace_back(kAboutUncertainty);
     if (std::ranges::any_of(measured.figures, is_pooled)) lines.emplace_back(kAboutLatencies);
+    lines.push_back("Build: " + measured.build);
+    if (!measured.comparison.baseline.empty())
+        lines.push_back("Baseline: " + measured.comparison.baseline);
     return lines;
 }
 
@@ -244,15 +250,9 @@ std::string measured_text(const Measured& measured, std::size_t columns) {
     using namespace measure_tables;
     std::string out =
         paragraph(head_of(measured), columns) + paragraph(measured.story, columns) + "\n";
-    for (const ThroughputGrid& grid : grids_of(measured, columns)) {
-        std::vector<std::vector<std::string>> rows = {grid.header};
-        rows.insert(rows.end(), grid.lines.begin(), grid.lines.end());
-        for (std::vector<std::string>& row : rows) {
-            for (std::string& word : row) word = single_line(word);
-        }
-        out += paragraph(grid.title, columns);
-        for (const std::string& line : table_lines(rows)) out += "  " + line + "\n";
-        out += "\n";
+    for (ThroughputGrid& grid : grids_of(measured, columns)) {
+        out += paragraph(std::exchange(grid.title, ""), columns);
+        out += text_grid(grid, SIZE_MAX) + "\n";
     }
     for (const std::string& line : explanations(measured)) out += paragraph(line, columns);
     for (const std::string& line : all_remarks(measured))
@@ -306,7 +306,8 @@ std::string measured_verdict(const Measured& measured, bool colour) {
     std::vector<Requirement> others;
     for (const MeasuredCell& cell : measured.cells)
         others.insert(others.end(), cell.requirements.begin(), cell.requirements.end());
-    out += "\n" + result_lines(others, true);
+    const std::string losses = loss_text(measured.comparison);
+    out += (losses.empty() ? "\n" : "; " + losses) + result_lines(others, true);
     if (worst == nullptr || !worst->problem) return out;
     return out + fmt::format("to see why:\n  {} run {} --seed {}\n", shell_quoted(measured.program),
                              printable(worst->selection), worst->problem->seed);

@@ -8,6 +8,7 @@
 #include <cmath>
 
 #include "core/base/check.h"
+#include "reports/throughput/change.h"
 
 namespace wavetank {
 namespace {
@@ -135,6 +136,14 @@ bool has_only_puts(const ThroughputSession& session) {
     });
 }
 
+std::optional<double> uncertainty_of(const Samples& measured, double shown) {
+    std::vector<double> values;
+    for (const ThroughputSample* sample : measured) values.push_back(main_figure(*sample));
+    if (values.size() < 2 || std::ranges::min(values) <= 0) return std::nullopt;
+    const Average mean = geometric_mean(values);
+    return std::abs(shown - mean.value) + errors_in_interval(mean.count) * mean.error;
+}
+
 ThroughputRow row_of(const Samples& all, bool only_puts) {
     ThroughputRow row{.system = all.front()->system, .cell = all.front()->cell};
     Samples measured;
@@ -151,6 +160,7 @@ ThroughputRow row_of(const Samples& all, bool only_puts) {
         row.slowest = std::min(row.slowest, messages_per_second(*sample));
         row.fastest = std::max(row.fastest, messages_per_second(*sample));
     }
+    row.uncertainty = uncertainty_of(measured, main_figure(shown));
     const uint64_t bytes =
         shown.bytes.value_or(only_puts ? shown.messages * row.cell.payload_bytes : 0);
     row.megabytes_per_second = row.messages_per_second *
@@ -177,6 +187,25 @@ void add_once(std::vector<Value>& values, const Value& value) {
 double messages_per_second(const ThroughputSample& sample) {
     if (sample.elapsed.nanos <= 0) return 0;
     return static_cast<double>(sample.messages) / seconds_of(sample.elapsed);
+}
+
+double main_figure(const ThroughputSample& sample) {
+    return sample.cell.rate > 0 ? seconds_of(sample.p99) * 1e3 : messages_per_second(sample);
+}
+
+std::string condition_of(const ThroughputSession& session, const std::string& name) {
+    const auto found =
+        std::ranges::find(session.conditions, name, &std::pair<std::string, std::string>::first);
+    return found == session.conditions.end() ? "" : found->second;
+}
+
+std::string build_of(const ThroughputSession& session, const std::string& system) {
+    for (std::size_t end = system.size(); end != 0 && end != std::string::npos;
+         end = system.rfind(' ', end - 1)) {
+        const std::string own = condition_of(session, system.substr(0, end) + ", build");
+        if (!own.empty()) return own;
+    }
+    return condition_of(session, "build");
 }
 
 // After a measurement of 10 s, such a cluster is at least 0.3 s behind. The stops of a cluster that
@@ -224,9 +253,12 @@ std::vector<std::pair<std::string, std::string>> conditions_of(const ThroughputS
                             [](const auto& a, const auto& b) { return a.measured < b.measured; });
     const std::string range =
         least->measured == most->measured ? "" : fmt::format("{} to ", least->measured);
-    conditions.emplace_back("repeats",
-                            fmt::format("{}{}{}", range, most->measured,
-                                        most->measured > 1 ? "; a line shows the median one" : ""));
+    conditions.emplace_back(
+        "repeats",
+        fmt::format("{}{}{}", range, most->measured,
+                    most->measured > 1
+                        ? "; a line shows the median one, and +- its uncertainty (95 % confidence)"
+                        : ""));
     return conditions;
 }
 

@@ -97,6 +97,9 @@ struct ThroughputRow {
     bool too_slow = false;  // see is_too_slow()
     double messages_per_second = 0;
     double slowest = 0, fastest = 0;  // messages/s of the slowest and the fastest repeat
+    // Of main_figure: how far the shown value is from the farther end of the 95 % interval of the
+    // repeats' mean. Nothing with only one repeat.
+    std::optional<double> uncertainty;
     double megabytes_per_second = 0;  // of user data; 1 MB is 10^6 bytes; zero if unknown
     Duration p50, p99, max;
     std::optional<Duration> p999;  // only if there were enough messages
@@ -112,6 +115,8 @@ struct ThroughputRow {
 };
 
 double messages_per_second(const ThroughputSample& sample);
+// What the load is meant to show: messages/s, or with a rate the p99 in milliseconds.
+double main_figure(const ThroughputSample& sample);
 
 // With a rate: the cluster answered clearly fewer messages/s. So more and more of them waited, and
 // their latencies only say how long the measurement was.
@@ -126,6 +131,11 @@ std::vector<ThroughputRow> rows_of(const ThroughputSession& session);
 // The conditions of the session, and how many repeats it has. An interrupted run has fewer than
 // planned.
 std::vector<std::pair<std::string, std::string>> conditions_of(const ThroughputSession& session);
+
+// The text of this condition; empty if the session lacks it.
+std::string condition_of(const ThroughputSession& session, const std::string& name);
+// The condition "NAME, build" if the system is called NAME or begins with that word; else "build".
+std::string build_of(const ThroughputSession& session, const std::string& system);
 
 // What makes the results doubtful, in sentences: other programs were running, for example.
 std::vector<std::string> warnings_of(const ThroughputSession& session);

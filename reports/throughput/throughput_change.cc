@@ -1,130 +1,170 @@
-// Welch's interval for the difference of the logarithms, and Bonferroni's correction.
+// Collects the repeats of each cell, and finds the reasons not to judge it.
 #include "reports/throughput/throughput_change.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <boost/math/distributions/students_t.hpp>
 #include <cmath>
 #include <map>
-#include <numeric>
+
+#include "reports/throughput/throughput_table.h"
 
 namespace wavetank {
 namespace {
 
-constexpr double kRisk = 0.05;
+using Sessions = std::vector<ThroughputSession>;
+
 constexpr double kRefusedDifferenceMax = 0.05;  // a refusal is less work
 
-// The logarithms of the repeats of a row.
-struct Logarithms {
-    double count = 0, mean = 0;
-    double variance = 0;  // of the mean
-    double stolen = 0;    // the mean may be too low by this much, because of steal time
+// What some sessions have measured in one row.
+struct Repeats {
+    std::vector<double> values;
+    double stolen = 0;  // see Average::slack
     bool complete = true;
+    bool is_missing = false;  // in one of the sessions
     uint64_t answers = 0, refusals = 0;
     bool too_slow = false;  // then p99 mostly shows how long the measurement was
+    std::string disturbance;
 
     double refused_share() const {
         return static_cast<double>(refusals) / static_cast<double>(answers);
     }
+    std::optional<Average> average() const {
+        if (values.empty()) return std::nullopt;
+        Average mean = geometric_mean(values);
+        mean.slack = stolen;
+        return mean;
+    }
 };
 
-Logarithms logarithms_of(const ThroughputSession& session, const ThroughputRow& row) {
-    Logarithms out;
-    std::vector<double> values;
-    for (const ThroughputSample& sample : session.samples) {
-        if (sample.system != row.system || sample.cell != row.cell) continue;
-        const double value = row.cell.rate > 0 ? -std::log(static_cast<double>(sample.p99.nanos))
-                                               : std::log(messages_per_second(sample));
-        const bool measured = sample.problem.empty() && std::isfinite(value);
-        if (measured) values.push_back(value);
-        const auto steal =
-            static_cast<double>(std::min<uint64_t>(sample.steal_percent.value_or(0), 99));
-        out.stolen -= std::log(1 - steal / 100);
-        out.answers += sample.messages;
-        out.refusals += sample.refused;
-        out.too_slow = out.too_slow || is_too_slow(sample);
-        out.complete = out.complete && measured && sample.failed == 0;
+Repeats repeats_of(const Sessions& sessions, const ThroughputRow& row) {
+    Repeats out;
+    double samples = 0;
+    for (const ThroughputSession& session : sessions) {
+        std::vector<double> values;
+        for (const ThroughputSample& sample : session.samples) {
+            if (sample.system != row.system || sample.cell != row.cell) continue;
+            const bool measured = sample.problem.empty() && main_figure(sample) > 0;
+            if (measured) values.push_back(main_figure(sample));
+            const auto steal =
+                static_cast<double>(std::min<uint64_t>(sample.steal_percent.value_or(0), 99));
+            out.stolen -= std::log(1 - steal / 100);
+            ++samples;
+            out.answers += sample.messages;
+            out.refusals += sample.refused;
+            out.too_slow = out.too_slow || is_too_slow(sample);
+            out.complete = out.complete && measured && sample.failed == 0;
+        }
+        if (out.disturbance.empty()) out.disturbance = disturbance_of(session, row);
+        out.is_missing = out.is_missing || values.empty();
+        if (sessions.size() > 1 && !values.empty()) values = {geometric_mean(values).value};
+        out.values.insert(out.values.end(), values.begin(), values.end());
     }
-    if (values.empty()) return out;
-    out.count = static_cast<double>(values.size());
-    out.mean = std::accumulate(values.begin(), values.end(), 0.0) / out.count;
-    out.stolen /= out.count;
-    if (values.size() == 1) return out;
-    for (const double value : values) out.variance += std::pow(value - out.mean, 2);
-    out.variance /= out.count * (out.count - 1);
+    out.stolen /= std::max(samples, 1.0);
     return out;
 }
 
-ThroughputChange::Interval interval_of(const Logarithms& before, const Logarithms& after,
-                                       double risk) {
-    const double variance = before.variance + after.variance;
-    double radius = 0;
-    if (variance > 0) {
-        const auto part = [variance](const Logarithms& side) {
-            return std::pow(side.variance / variance, 2) / (side.count - 1);
-        };
-        const boost::math::students_t errors(1 / (part(before) + part(after)));
-        radius = quantile(errors, 1 - risk / 2) * std::sqrt(variance);
-    }
-    return {std::exp(after.mean - before.mean - radius - before.stolen),
-            std::exp(after.mean - before.mean + radius + after.stolen)};
-}
-
-// What determines the work, but is no part of a cell: gets, delay, TLS, warm-up and so on.
-std::string other_condition(const ThroughputSession& before, const ThroughputSession& after,
-                            const std::string& system) {
-    using Conditions = std::map<std::string, std::string>;
-    Conditions old(before.conditions.begin(), before.conditions.end());
-    Conditions now(after.conditions.begin(), after.conditions.end());
-    for (const char* name : {"reads", "method", "servers", "processor", system.c_str()}) {
-        if (old[name] != now[name]) return name;
+// Why the sessions cannot be compared. Some conditions determine the work, but are no part of a
+// cell: gets, delay, TLS, warm-up and so on.
+std::string mismatch_of(const Sessions& before, const Sessions& after, const std::string& system) {
+    std::vector<const ThroughputSession*> seen;
+    for (const Sessions* side : {&before, &after}) {
+        for (const ThroughputSession& session : *side) {
+            if (std::ranges::any_of(seen, [&](const auto* other) { return *other == session; }))
+                return "two files have the same measurement";
+            seen.push_back(&session);
+            for (const char* name : {"reads", "method", "servers", "processor", system.c_str()}) {
+                if (condition_of(session, name) != condition_of(before[0], name))
+                    return fmt::format("the files differ in the condition '{}'", name);
+            }
+            for (const char* name : {"build", "settings"}) {
+                if (condition_of(session, name) != condition_of(side->front(), name))
+                    return fmt::format("the pooled files differ in the condition '{}'", name);
+            }
+        }
     }
     return "";
 }
 
-}  // namespace
-
-std::vector<ThroughputChange> changes_between(const ThroughputSession& before,
-                                              const ThroughputSession& after) {
-    std::vector<ThroughputRow> rows = rows_of(before);
-    std::erase_if(rows, [](const ThroughputRow& row) { return row.system == kSimulatedSystem; });
-    std::vector<ThroughputChange> changes;
-    for (const ThroughputRow& row : rows) {
-        const Logarithms old = logarithms_of(before, row), now = logarithms_of(after, row);
-        ThroughputChange change{.system = row.system, .cell = row.cell};
-        if (old.count > 0 && now.count > 0) change.ratio = std::exp(now.mean - old.mean);
-        if (!old.complete || !now.complete) {
-            change.doubt = "a measurement failed";
-        } else if (!change.ratio) {
-            change.doubt = "only the first file has this cell";
-        } else if (before == after) {
-            change.doubt = "both files have the same measurement";
-        } else if (const auto name = other_condition(before, after, row.system); !name.empty()) {
-            change.doubt = "the files differ in the condition '" + name + "'";
-        } else if (std::abs(old.refused_share() - now.refused_share()) > kRefusedDifferenceMax) {
-            change.doubt = "the application refused different shares of the messages";
-        } else if (const auto first = disturbance_of(before, row); !first.empty()) {
-            change.doubt = "in the first file, " + first;
-        } else if (const auto second = disturbance_of(after, row); !second.empty()) {
-            change.doubt = "in the second file, " + second;
-        } else if (old.too_slow) {
-            change.doubt = "the cluster of the first file was too slow for this rate";
-        } else if (std::min(old.count, now.count) < 2) {
-            change.doubt = "each file needs two repeats or more";
-        } else {
-            if (now.too_slow)
-                change.doubt = "the cluster of the second file was too slow for this rate";
-            if (!now.too_slow) change.alone = interval_of(old, now, kRisk);
-            change.among_all = interval_of(old, now, kRisk / static_cast<double>(rows.size()));
-        }
-        changes.push_back(std::move(change));
-    }
-    return changes;
+std::string doubt_of(const Repeats& old, const Repeats& now) {
+    if (!old.complete || !now.complete) return "a measurement failed";
+    if (old.is_missing || now.is_missing) return "not all files have this cell";
+    if (std::abs(old.refused_share() - now.refused_share()) > kRefusedDifferenceMax)
+        return "the application refused different shares of the messages";
+    if (!old.disturbance.empty()) return "in the baseline, " + old.disturbance;
+    if (!now.disturbance.empty()) return now.disturbance;
+    if (old.too_slow) return "the cluster of the baseline was too slow for this rate";
+    if (std::min(old.values.size(), now.values.size()) < 2)
+        return "each side needs two repeats or more";
+    return "";
 }
 
-// One cell is enough for an alarm, so it must hold among all. To pass, each cell must pass anyway.
-Loss loss_of(const ThroughputChange& change, double share_max) {
-    if (change.among_all && change.among_all->most < 1 - share_max) return Loss::Beyond;
-    return change.alone && change.alone->least >= 1 - share_max ? Loss::Within : Loss::Uncertain;
+Change change_in(const ThroughputRow& row, const Sessions& before, const Sessions& after,
+                 bool in_turns) {
+    const ThroughputCell& cell = row.cell;
+    const auto unless_zero = [](uint64_t number) { return number == 0 ? "" : whole_text(number); };
+    const Repeats old = repeats_of(before, row), now = repeats_of(after, row);
+    Change change{.keys = {{"table", cell.table},
+                           {"servers", whole_text(cell.servers)},
+                           {"messages", unless_zero(cell.messages)},
+                           {"bytes", whole_text(cell.payload_bytes)},
+                           {"in flight", whole_text(cell.concurrency)},
+                           {"sent/s", unless_zero(cell.rate)},
+                           {"system", row.system}},
+                  .figure = cell.rate > 0 ? "p99 (ms)" : "messages/s",
+                  .better = cell.rate > 0 ? Change::Better::Lower : Change::Better::Higher,
+                  .before = old.average(),
+                  .after = now.average(),
+                  .doubt = doubt_of(old, now)};
+    if (change.doubt.empty() && !in_turns) change.doubt = mismatch_of(before, after, row.system);
+    if (change.doubt.empty() && now.too_slow) {
+        change.doubt = "the cluster was too slow for this rate";
+        change.may_fail = true;
+    }
+    if (in_turns && change.doubt.empty() && old.values.size() == now.values.size()) {
+        std::vector<double> ratios = now.values;
+        std::ranges::transform(ratios, old.values, ratios.begin(), std::divides());
+        change.after->error = geometric_mean(ratios).error * change.before->value;
+        change.before->error = 0;
+    }
+    return change;
+}
+
+ThroughputChanges changes_of(const Sessions& before, const Sessions& after, bool in_turns,
+                             std::optional<double> loss_max) {
+    ThroughputChanges out;
+    out.baseline = "geometric means; the ratio is now / baseline";
+    out.loss_max = loss_max;
+    ThroughputSession all;
+    for (const Sessions* side : {&before, &after}) {
+        for (const ThroughputSession& session : *side)
+            all.samples.insert(all.samples.end(), session.samples.begin(), session.samples.end());
+    }
+    for (const ThroughputRow& row : rows_of(all)) {
+        if (row.system == kSimulatedSystem || row.system.starts_with(kBaselineSystem)) continue;
+        out.rows.push_back(row);
+        out.changes.push_back(change_in(row, before, after, in_turns));
+    }
+    judge_changes(&out);
+    return out;
+}
+
+}  // namespace
+
+ThroughputChanges changes_between(const Sessions& before, const Sessions& after,
+                                  std::optional<double> loss_max) {
+    return changes_of(before, after, false, loss_max);
+}
+
+ThroughputChanges changes_within(const ThroughputSession& session, std::optional<double> loss_max) {
+    ThroughputSession before;
+    for (ThroughputSample sample : session.samples) {
+        if (!sample.system.starts_with(kBaselineSystem)) continue;
+        sample.system.erase(0, kBaselineSystem.size());
+        before.samples.push_back(std::move(sample));
+    }
+    if (before.samples.empty()) return {};
+    return changes_of({before}, {session}, true, loss_max);
 }
 
 }  // namespace wavetank

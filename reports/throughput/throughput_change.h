@@ -1,35 +1,32 @@
-// The change from one session to a later one, cell by cell, and how sure it is. The sessions were
-// not measured in turns, so the repeats of each are independent samples.
+// Prepares the results of `bench` for the comparison of change.h. It compares the geometric means
+// of the messages/s, or with a rate those of the p99.
 #pragma once
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "reports/throughput/change.h"
 #include "reports/throughput/throughput.h"
 
 namespace wavetank {
 
-struct ThroughputChange {
-    struct Interval {
-        double least = 0, most = 0;
-    };
-    std::string system;
-    ThroughputCell cell;
-    // Of the geometric means, and above 1 for a gain: messages/s after to before; with a rate, p99
-    // before to after. Nothing if a session has not measured the cell.
-    std::optional<double> ratio;
-    // Each holds the true ratio with 95 % confidence: for this cell, and for all cells at once.
-    std::optional<Interval> alone, among_all;
-    std::string doubt;  // why there is no interval `alone`
+// In a session that has measured two builds in turns, the systems of the baseline have this prefix.
+inline constexpr std::string_view kBaselineSystem = "baseline ";
+
+struct ThroughputChanges : Comparison {
+    std::vector<ThroughputRow> rows;  // the system and the cell of each change
 };
 
-// For each row of `before` that was not simulated.
-std::vector<ThroughputChange> changes_between(const ThroughputSession& before,
-                                              const ThroughputSession& after);
+// For each row of any session that was not simulated. Both sides need a session. The repeats of one
+// session share the state of the machine, so of several sessions each counts as one value.
+ThroughputChanges changes_between(const std::vector<ThroughputSession>& before,
+                                  const std::vector<ThroughputSession>& after,
+                                  std::optional<double> loss_max);
 
-// Whether the loss is above this share, from 0 to 1.
-enum class Loss : uint8_t { Within, Uncertain, Beyond };
-Loss loss_of(const ThroughputChange& change, double share_max);
+// Between the two builds of one session; nothing is compared if it has only one. Each repeat is
+// divided by that of the baseline, so that a drift of the machine cancels out.
+ThroughputChanges changes_within(const ThroughputSession& session, std::optional<double> loss_max);
 
 }  // namespace wavetank

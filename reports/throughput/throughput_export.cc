@@ -65,16 +65,8 @@ Json fields_of(const ThroughputRow& row) {
                       {"messages_per_second", measured(row.messages_per_second)},
                       {"p50_ns", measured(row.p50.nanos)},
                       {"p99_ns", measured(row.p99.nanos)},
+                      {"uncertainty", or_null(row.uncertainty)},
                       {"remark", row.remark}});
-}
-
-Json fields_of(const ThroughputChange& change) {
-    return with_cell(
-        change.system, change.cell,
-        {{"ratio", or_null(change.ratio)},
-         {"interval",
-          change.alone ? Json::array({change.alone->least, change.alone->most}) : Json()},
-         {"remark", change.doubt}});
 }
 
 template <class Item>
@@ -90,29 +82,33 @@ std::string throughput_csv(const ThroughputSession& session) {
     std::string out;
     const Json names = fields_of(ThroughputSample());
     for (const auto& field : names.items()) out += field.key() + ",";
-    out.back() = '\n';
-    for (const Json& sample : list_of(session.samples)) {
-        for (const Json& value : sample) {
+    out += "build\n";
+    for (const ThroughputSample& sample : session.samples) {
+        for (const Json& value : fields_of(sample)) {
             if (value.is_string()) out += csv_word(value.get<std::string>());
             if (value.is_number()) out += value.dump();
             out += ',';
         }
-        out.back() = '\n';
+        out += csv_word(build_of(session, sample.system)) + "\n";
     }
     return out;
 }
 
-std::string throughput_json(const ThroughputSession& session,
-                            const std::vector<ThroughputChange>& changes,
+std::string throughput_json(const ThroughputSession& session, const ThroughputChanges& changes,
                             std::string_view verdict) {
     Json conditions = Json::object();
     for (const auto& [name, text] : conditions_of(session)) conditions[name] = text;
+    Json compared = Json::array();
+    for (std::size_t i = 0; i < changes.rows.size(); ++i) {
+        compared.push_back(with_cell(changes.rows[i].system, changes.rows[i].cell,
+                                     change_json(changes, changes.changes[i])));
+    }
     const Json all = {{"verdict", verdict},
                       {"started", session.started},
                       {"conditions", conditions},
                       {"warnings", warnings_of(session)},
                       {"rows", list_of(rows_of(session))},
-                      {"changes", list_of(changes)},
+                      {"changes", compared},
                       {"samples", list_of(session.samples)}};
     return all.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }

@@ -112,8 +112,14 @@ void add_figures(std::vector<Column<Row>>* columns) {
         columns->push_back(figure(name, std::move(word)));
     };
     add("messages/s", [](const Row& row) { return figure_text(row.messages_per_second); });
+    add("+-", [](const Row& row) {
+        return row.uncertainty && row.cell.rate == 0 ? number_text(*row.uncertainty, 2) : "";
+    });
     columns->push_back(latency("p50", &Row::p50));
     columns->push_back(latency("p99", &Row::p99));
+    add("+-", [](const Row& row) {
+        return row.uncertainty && row.cell.rate > 0 ? number_text(*row.uncertainty, 2) + " ms" : "";
+    });
     add("p99.9", [](const Row& row) { return row.p999 ? span_text(*row.p999) : std::string(); });
     columns->push_back(latency("max", &Row::max));
     add("repeats", repeats_text);
@@ -322,10 +328,6 @@ ThroughputGrid grid_by_servers(const ThroughputSession& session, const std::stri
     return grid;
 }
 
-std::string gain_text(double ratio) {
-    return fmt::format("{:+.1f} %", (ratio - 1) * 100);
-}
-
 }  // namespace
 
 std::vector<ThroughputGrid> grids_by_servers(const ThroughputSession& session) {
@@ -333,37 +335,6 @@ std::vector<ThroughputGrid> grids_by_servers(const ThroughputSession& session) {
     for (const std::string& table : tables_of(session))
         grids.push_back(grid_by_servers(session, table));
     return grids;
-}
-
-ThroughputGrid change_grid(const std::vector<ThroughputChange>& changes,
-                           std::optional<double> loss_max) {
-    using Line = ThroughputChange;
-    std::vector<Column<Line>> columns;
-    std::string caption = split_dimensions(changes, &columns);
-    if (std::ranges::any_of(changes,
-                            [&](const Line& line) { return line.system != changes[0].system; })) {
-        columns.push_back({"system", &Line::system});
-    }
-    columns.push_back(
-        {"of", [](const Line& line) { return line.cell.rate > 0 ? "1/p99" : "messages/s"; }});
-    columns.push_back(
-        {"change", [](const Line& line) { return line.ratio ? gain_text(*line.ratio) : ""; }});
-    columns.push_back({"95 % confidence", [](const Line& line) {
-                           return line.alone ? gain_text(line.alone->least) + " to " +
-                                                   gain_text(line.alone->most)
-                                             : "";
-                       }});
-    columns.push_back({kRemarkColumn, [loss_max](const Line& line) -> std::string {
-                           if (!loss_max || !line.alone || loss_of(line, *loss_max) == Loss::Within)
-                               return line.doubt;
-                           return loss_of(line, *loss_max) == Loss::Beyond
-                                      ? "the loss is too large"
-                                      : "the loss may be too large; more repeats would tell";
-                       }});
-    ThroughputGrid grid = fill(changes, columns);
-    grid.title = "Change from the first file to the second (geometric means)";
-    grid.caption = std::move(caption);
-    return grid;
 }
 
 std::vector<ThroughputGrid> grids_of(const ThroughputSession& session, bool with_ratios) {

@@ -210,7 +210,20 @@ class Painter {
     double decade_low_ = 0, decade_high_ = 1;
 };
 
-std::string document_of(const std::vector<Panel>& panels) {
+// The builds of the session, on lines that fit below one panel.
+std::vector<std::string> build_lines(const ThroughputSession& session) {
+    constexpr std::size_t kColumns = 64;
+    std::vector<std::string> lines;
+    for (const auto& [name, text] : session.conditions) {
+        if (!name.ends_with("build")) continue;
+        for (std::string& line : wrapped(printable(name + ": " + text), kColumns))
+            lines.push_back(std::move(line));
+    }
+    return lines;
+}
+
+std::string document_of(const std::vector<Panel>& panels, const ThroughputSession& session) {
+    const std::vector<std::string> builds = build_lines(session);
     std::size_t legends = 1;
     for (const Panel& panel : panels) legends = std::max(legends, panel.lines.size());
     const double panel_height = kPanelHeight + 24 + kLegendLine * static_cast<double>(legends);
@@ -221,7 +234,8 @@ std::string document_of(const std::vector<Panel>& panels) {
     pugi::xml_node svg = document.append_child("svg");
     svg.append_attribute("xmlns") = "http://www.w3.org/2000/svg";
     const double width = kPanelWidth * static_cast<double>(across);
-    const double height = panel_height * static_cast<double>(down);
+    double note_y = panel_height * static_cast<double>(down);
+    const double height = note_y + kLegendLine * static_cast<double>(builds.size());
     svg.append_attribute("width") = fmt::format("{:.0f}", width).c_str();
     svg.append_attribute("height") = fmt::format("{:.0f}", height).c_str();
     svg.append_attribute("viewBox") = fmt::format("0 0 {:.0f} {:.0f}", width, height).c_str();
@@ -240,6 +254,13 @@ std::string document_of(const std::vector<Panel>& panels) {
                 .c_str();
         Painter(group, panels[i]).draw();
     }
+    for (const std::string& line : builds) {
+        pugi::xml_node note = svg.append_child("text");
+        note.append_attribute("x") = "20";
+        note.append_attribute("y") = fmt::format("{:.0f}", note_y + kLegendLine / 2).c_str();
+        note.text().set(line.c_str());
+        note_y += kLegendLine;
+    }
     if (panels.empty()) {
         pugi::xml_node note = svg.append_child("text");
         note.append_attribute("x") = "20";
@@ -255,11 +276,11 @@ std::string document_of(const std::vector<Panel>& panels) {
 }  // namespace picture
 
 std::string throughput_svg(const ThroughputSession& session) {
-    return picture::document_of(picture::panels_of(session));
+    return picture::document_of(picture::panels_of(session), session);
 }
 
 std::string svg_by_servers(const ThroughputSession& session) {
-    return picture::document_of(picture::panels_of(session, picture::kServersAxis));
+    return picture::document_of(picture::panels_of(session, picture::kServersAxis), session);
 }
 
 }  // namespace wavetank

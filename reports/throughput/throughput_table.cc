@@ -35,6 +35,12 @@ std::vector<std::string> take_remarks(std::vector<std::vector<std::string>>& row
     return remarks;
 }
 
+bool is_number(const std::string& word) {
+    return word.front() >= '0' && word.front() <= '9';
+}
+
+}  // namespace
+
 // Remarks are long, so they are below their lines. Columns that do not fit are left out, from the
 // right. Their names are in the last line.
 std::string text_grid(const ThroughputGrid& grid, std::size_t columns) {
@@ -63,12 +69,6 @@ std::string text_grid(const ThroughputGrid& grid, std::size_t columns) {
     return out;
 }
 
-bool is_number(const std::string& word) {
-    return word.front() >= '0' && word.front() <= '9';
-}
-
-}  // namespace
-
 std::string markdown_grid(const ThroughputGrid& grid) {
     const auto add = [](std::string& out, const std::vector<std::string>& words) {
         out += "|";
@@ -95,6 +95,19 @@ std::string figure_text(double value) {
     if (value >= 99.95) return with_commas(fmt::format("{:.0f}", value));
     if (value == std::floor(value)) return fmt::format("{:.0f}", value);
     return value >= 9.995 ? fmt::format("{:.1f}", value) : fmt::format("{:.2f}", value);
+}
+
+std::string number_text(double value, int digits) {
+    constexpr int kDecimalsMax = 6;
+    double enough = 1;
+    for (int i = 1; i < digits; ++i) enough *= 10;
+    int decimals = 0;
+    for (double scaled = value; scaled > 0 && scaled < enough - 0.05 && decimals < kDecimalsMax;
+         scaled *= 10) {
+        ++decimals;
+    }
+    if (decimals > 0 && value != std::floor(value)) return fmt::format("{:.{}f}", value, decimals);
+    return whole_text(static_cast<uint64_t>(std::round(value)));
 }
 
 std::string whole_text(uint64_t number) {

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "reports/throughput/throughput.h"
+#include "reports/throughput/throughput_change.h"
 #include "reports/throughput/throughput_grid.h"
 
 namespace wavetank {
@@ -24,14 +25,17 @@ std::string grids_as_markdown(const ThroughputSession& session,
 // empty if the system does not report the value. Times are in nanoseconds, and sizes in bytes.
 std::string throughput_csv(const ThroughputSession& session);
 // The samples with the names of the CSV, the median row of each cell, and the conditions.
-std::string throughput_json(const ThroughputSession& session,
-                            const std::vector<ThroughputChange>& changes, std::string_view verdict);
+std::string throughput_json(const ThroughputSession& session, const ThroughputChanges& changes,
+                            std::string_view verdict);
 
-// A part of the Markdown, also for other results.
+// A part of the text and of the Markdown, also for other results.
+std::string text_grid(const ThroughputGrid& grid, std::size_t columns);
 std::string markdown_grid(const ThroughputGrid& grid);
 
 // For example "1,234,567", "12.3" or "0.07". Numbers below 100 have three digits.
 std::string figure_text(double value);
+// With at least `digits` significant digits, and commas between thousands: "0.0853", "12,345".
+std::string number_text(double value, int digits = 3);
 // For example "1,234,567".
 std::string whole_text(uint64_t number);
 // For example "85 us", "1.23 ms" or "12.3 s".

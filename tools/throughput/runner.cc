@@ -170,7 +170,10 @@ std::optional<Error> run_plan(const Plan& plan, const std::vector<SystemUnderLoa
     Forecast forecast;
     for (uint64_t done = 0; done < total; ++done) {
         const uint64_t place = done % per_repeat;
-        SystemUnderLoad& system = *systems[place % systems.size()];
+        // Every other repeat has the reverse order, so that no system always follows another.
+        const std::size_t turn = place % systems.size();
+        SystemUnderLoad& system =
+            *systems[done / per_repeat % 2 == 0 ? turn : systems.size() - 1 - turn];
         const BenchStep step{.cell = cells[place / systems.size()],
                              .system = system.name(),
                              .repeat = static_cast<uint32_t>(done / per_repeat + 1),

@@ -61,6 +61,7 @@ Result<ThroughputSession> head_of(const SittingSetup& setup) {
     ThroughputSession session{
         .started = now_utc(), .references = plan.references, .bars = plan.bars};
     session.conditions.emplace_back("build", to_string(setup.build));
+    session.conditions.insert(session.conditions.end(), setup.further.begin(), setup.further.end());
     session.conditions.insert(session.conditions.end(), setup.hosts.begin(), setup.hosts.end());
     for (const auto& [name, text] : machine_conditions()) {
         session.conditions.emplace_back((setup.hosts.empty() ? "" : "load generator's ") + name,

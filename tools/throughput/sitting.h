@@ -33,6 +33,7 @@ struct SittingSetup {
     std::string predictor = {};
     // The hardware of the hosts on which the servers are started, in their order. Not with `local`.
     Conditions hosts = {};
+    Conditions further = {};  // what only the caller knows, such as the build of a baseline
 };
 
 // Returns all results. Returns an error if the run could not begin or continue. The result file

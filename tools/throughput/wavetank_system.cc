@@ -97,6 +97,8 @@ Result<LocalCluster> LocalWavetank::create(uint32_t servers) {
     Deployment& deployment = made.value();
     deployment.page_bytes = setup_.page_bytes;
     deployment.log_files = setup_.log_files;
+    deployment.options = setup_.options;
+    deployment.sessions = setup_.sessions;
     if (setup_.hosts) {
         using Ports = LocalCluster::Ports;
         return LocalCluster::create_in(*setup_.hosts, directory(), deployment,

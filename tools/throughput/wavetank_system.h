@@ -31,13 +31,16 @@ class LocalWavetank : public SystemUnderLoad {
         std::optional<HostGroup> hosts = {};
         std::optional<uint16_t> first_port =
             {};  // there; nothing: free ones from the usual port on
+        std::string name = "wavetank";
+        Options options = Deployment().options;
+        SessionLimits sessions = Deployment().sessions;
     };
     explicit LocalWavetank(Setup setup) : setup_(std::move(setup)) {}
     LocalWavetank(const LocalWavetank&) = delete;
     LocalWavetank& operator=(const LocalWavetank&) = delete;
     ~LocalWavetank() override;
 
-    std::string name() const override { return "wavetank"; }
+    std::string name() const override { return setup_.name; }
     std::string description() const override;
     std::optional<Error> start(uint32_t servers) override;
     Result<LoadOutcome> drive(const Load& load, const std::function<void()>& edge) override;

@@ -4,8 +4,10 @@
 #include <gtest/gtest.h>
 
 #include "core/base/hash.h"
+#include "reports/measure/measured_change.h"
 #include "reports/measure/measured_data.h"
 #include "reports/measure/measured_tables.h"
+#include "reports/throughput/throughput_table.h"
 
 namespace wavetank {
 namespace {
@@ -126,6 +128,65 @@ TEST(Measured, AShareOfZeroStillHasAnInterval) {
         estimate(values, figure_facts("split", {{"split", "%"}}), {std::nullopt}).interval.value();
     EXPECT_NEAR(interval.low, 0, 1e-9);
     EXPECT_NEAR(interval.high, 3.70, 0.01);
+}
+
+// 100 runs, whose values of the figure are within 10 % of `usual`.
+Measured table_with(const std::string& figure, uint64_t usual, uint64_t first_seed) {
+    MeasuredCell cell;
+    cell.first_seed = first_seed;
+    cell.planned = cell.with_figures = cell.verdicts.passed = 100;
+    for (uint64_t seed = first_seed; seed < first_seed + 100; ++seed) {
+        cell.values[figure].record(usual * (900'000 + below(mix(seed, seed), 200'000)));
+        cell.values["measured_time"].record(kMillion);
+    }
+    return {.title = "t", .figures = {{figure, std::nullopt}}, .cells = {cell}};
+}
+
+Verdict verdict_since(const Measured& before, Measured now, double loss_max = 0.05) {
+    now.comparison =
+        changes_since(parse_measured_json(measured_json(before)).value(), "", now, loss_max);
+    return verdict_of(now);
+}
+
+TEST(Measured, ALossIsLessThroughputOrMoreOfACost) {
+    const struct {
+        const char* figure;
+        uint64_t before, now;
+        Verdict verdict;
+    } cases[] = {{"throughput", 100, 90, Verdict::Fail},
+                 {"throughput", 100, 150, Verdict::Pass},
+                 {"throughput", 100, 95, Verdict::Unknown},
+                 {"outage", 100, 110, Verdict::Fail},
+                 {"outage", 100, 50, Verdict::Pass},
+                 {"outage", 0, 1, Verdict::Fail},
+                 {"outage", 1, 0, Verdict::Pass},
+                 {"outage", 0, 0, Verdict::Pass},
+                 {"write_latency", 100, 100, Verdict::Unknown}};
+    for (const auto& [figure, before, now, verdict] : cases) {
+        EXPECT_EQ(verdict_since(table_with(figure, before, 1), table_with(figure, now, 101)),
+                  verdict)
+            << figure << " from " << before << " to " << now;
+    }
+}
+
+TEST(Measured, TheSameRunsPassAnyLimitForLosses) {
+    const Measured table = table_with("outage", 100, 1);
+    EXPECT_EQ(verdict_since(table, table, 0), Verdict::Pass);
+    EXPECT_EQ(verdict_since(table, table_with("outage", 100, 101), 0), Verdict::Unknown);
+}
+
+TEST(Measured, ABaselineOfSomethingElseNeverPasses) {
+    const Measured good = table_with("outage", 100, 1);
+    std::vector others(4, good);
+    others[0].title = "another scenario";
+    others[1].dimensions = {"servers"};
+    others[1].cells[0].coordinates = {"5"};
+    ++others[2].cells[0].planned;
+    others[3] = table_with("leaderless", 100, 1);
+    for (const Measured& other : others) EXPECT_EQ(verdict_since(other, good, 1), Verdict::Unknown);
+    for (const char* text : {"", "a,b", "[]", R"({"cells": [1], "version": 1, "title": ""})",
+                             R"({"cells": [], "version": 2, "title": ""})"})
+        EXPECT_FALSE(parse_measured_json(text).ok()) << text;
 }
 
 }  // namespace

@@ -152,7 +152,7 @@ TEST(Throughput, RemarkSaysWhenTheClusterIsTooSlowForARate) {
 
 TEST(Throughput, ConditionsHaveTheRepeatsThatWereMeasured) {
     ThroughputSession session = one_system();
-    EXPECT_EQ(conditions_of(session).back().second, "1 to 3; a line shows the median one");
+    EXPECT_THAT(conditions_of(session).back().second, HasSubstr("1 to 3; a line shows the median"));
     session.samples.resize(2);  // interrupted after the first repeat
     EXPECT_EQ(conditions_of(session).back().second, "1");
     session.samples.clear();
@@ -245,17 +245,18 @@ TEST(ThroughputTable, TextHasWhatFitsAndThenTheConditions) {
     const std::string expected =
         "Payload size\n"
         "3 servers, 64 in flight, closed loop, wavetank\n"
-        "  bytes  messages/s     p50      p99    max  repeats     MB/s  fsyncs/message\n"
-        "      4      10,000  800 us  1.50 ms  13 ms  -20 +100 %  0.04            0.03\n"
-        "    200       2,000  800 us  1.50 ms  13 ms              0.40\n"
-        "--format markdown also has: messages/commit, CPU/message, memory\n"
+        "  bytes  messages/s      +-     p50      p99    max  repeats     MB/s\n"
+        "      4      10,000  15,579  800 us  1.50 ms  13 ms  -20 +100 %  0.04\n"
+        "    200       2,000          800 us  1.50 ms  13 ms              0.40\n"
+        "--format markdown also has: fsyncs/message, messages/commit, CPU/message, memory\n"
         "\n"
         "warning: there were too few messages for a reliable p99 in 4 of 4\n"
         "  measurements; measure for longer\n"
         "measured 2026-01-02T03:04:05Z\n"
         "build: wavetank 1.0\n"
         "disk: fdatasync 120 us\n"
-        "repeats: 1 to 3; a line shows the median one\n";
+        "repeats: 1 to 3; a line shows the median one, and +- its uncertainty (95 %\n"
+        "  confidence)\n";
     const ThroughputSession session = one_system();
     EXPECT_EQ(throughput_text(session), expected);
 }
@@ -311,12 +312,15 @@ TEST(ThroughputTable, SaysWhyNothingIsCompared) {
 TEST(ThroughputTable, CsvHoldsEverySample) {
     ThroughputSession session = one_system();
     session.samples[1].problem = "said \"no\", and ended";
+    const std::string build = "0.1";
+    session.conditions = {{"build", "other"}, {"wavetank, build", build}};
     const std::string csv = throughput_csv(session);
     EXPECT_EQ(std::count(csv.begin(), csv.end(), '\n'), 5);
     EXPECT_THAT(csv,
                 HasSubstr("Payload size,wavetank,3,4,64,0,1,1000,0,0,0,100000000,800000,"
-                          "1500000,12000000,13000000,30,10,25000000,0,52000000,,,,0,10000.0,,\n"));
-    EXPECT_THAT(csv, HasSubstr(",,,,0,,,,\"said \"\"no\"\", and ended\",0,,,\n"));
+                          "1500000,12000000,13000000,30,10,25000000,0,52000000,,,,0,10000.0,,," +
+                          build + "\n"));
+    EXPECT_THAT(csv, HasSubstr(",,,,0,,,,\"said \"\"no\"\", and ended\",0,,,," + build + "\n"));
 }
 
 TEST(ThroughputTable, FiguresKeepThreeDigits) {

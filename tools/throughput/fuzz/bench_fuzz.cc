@@ -69,8 +69,9 @@ void change_samples(const std::string& path, std::string_view changes) {
 }
 
 void check_reports(const ThroughputSession& session) {
-    const std::vector<ThroughputChange> changes = changes_between(valid_session(), session);
-    (void)change_grid(changes, 0.1);
+    const ThroughputChanges changes = changes_between({valid_session()}, {session}, 0.1);
+    (void)change_grid(changes);
+    (void)loss_text(changes);
     (void)throughput_json(session, changes, "pass");
     (void)throughput_csv(session);
     (void)throughput_text(session);

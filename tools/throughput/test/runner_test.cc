@@ -101,7 +101,7 @@ TEST(Runner, SystemsTakeTurnsAndRepeatsLieApart) {
         order.push_back(fmt::format("{} {} {}", step.repeat, step.cell.payload_bytes, step.system));
     }
     EXPECT_THAT(order, ElementsAre("1 4 first", "1 4 second", "1 200 first", "1 200 second",
-                                   "2 4 first", "2 4 second", "2 200 first", "2 200 second"));
+                                   "2 4 second", "2 4 first", "2 200 second", "2 200 first"));
     EXPECT_EQ(sitting.steps[7].done, 7u);
     EXPECT_EQ(sitting.steps[7].total, 8u);
     EXPECT_FALSE(sitting.steps[0].remaining.has_value());

@@ -13,6 +13,7 @@ inline constexpr TextOption kAdvertise{"advertise"};
 inline constexpr TextOption kAnnounce{"announce"};
 inline constexpr TextOption kAs{"as"};
 inline constexpr TextOption kAsClient{"as-client"};
+inline constexpr TextOption kBaseline{"baseline"};
 inline constexpr TextOption kBuild{"build"};
 inline constexpr FlagOption kByServers{"by-servers"};
 inline constexpr TextOption kCalibration{"calibration"};

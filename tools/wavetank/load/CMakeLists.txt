@@ -1,10 +1,10 @@
 # Puts load on real clusters. The simulator's generators and checkers serve here, too.
 wavetank_layer(NAME tools/wavetank/load
-    SOURCES bench_command.cc bench_output.cc calibrate_command.cc real_command.cc torture_command.cc
-            torture_replay.cc user_data.cc
+    SOURCES bench_command.cc bench_output.cc bench_settings.cc calibrate_command.cc real_command.cc
+            torture_command.cc torture_replay.cc user_data.cc
     DEPS core/base core/config core/process core/server core/service core/storage core/text
-         reports reports/throughput
-         scenarios/language scenarios/recorded sim/record tools/cluster tools/real tools/throughput
+         reports reports/measure reports/throughput
+         scenarios/language scenarios/recorded scenarios/run sim/record tools/cluster tools/real tools/throughput
          tools/wavetank/base tools/wavetank/simulate
     LIBS fmt::fmt)
 

@@ -28,6 +28,7 @@
 #include "tools/wavetank/base/end_by_signal.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/load/bench_output.h"
+#include "tools/wavetank/load/bench_settings.h"
 #include "tools/wavetank/load/commands.h"
 #include "tools/wavetank/load/user_data.h"
 
@@ -160,6 +161,9 @@ std::optional<Error> read_warmup(const Arguments& arguments, bench::Plan* plan) 
 }
 
 std::optional<Error> read_numbers(const Arguments& arguments, bench::Plan* plan) {
+    constexpr uint32_t kRepeatsForVerdict = 9;  // fewer can hardly show a loss of 10 %
+    if (option::kLossMax.in(arguments) && !option::kPlan.in(arguments))
+        plan->repeats = kRepeatsForVerdict;
     option::kRepeats.read(arguments, &plan->repeats);
     if (auto error = read_warmup(arguments, plan)) return error;
     if (option::kReads.in(arguments)) {
@@ -290,16 +294,37 @@ Result<WantedHosts> read_wanted_hosts(const Arguments& arguments, const bench::P
 }
 
 // Connects to the hosts, and puts their hardware into `hardware`.
-Result<std::unique_ptr<bench::SystemUnderLoad>> make_hosted_system(
-    const WantedHosts& wanted, bench::LocalWavetank::Setup servers, bench::Conditions* hardware) {
+std::optional<Error> move_to_hosts(const WantedHosts& wanted, bench::LocalWavetank::Setup* servers,
+                                   bench::Conditions* hardware) {
     const Result<HostGroup> hosts = HostGroup::reach(wanted.group);
     if (!hosts.ok()) return hosts.error();
     const Result<bench::Conditions> found = bench::hardware_of(hosts.value());
     if (!found.ok()) return found.error();
     *hardware = found.value();
-    servers.hosts = hosts.value();
-    servers.first_port = wanted.first_port;
-    return std::unique_ptr<bench::SystemUnderLoad>(new bench::LocalWavetank(std::move(servers)));
+    servers->hosts = hosts.value();
+    servers->first_port = wanted.first_port;
+    return std::nullopt;
+}
+
+using Systems = std::vector<std::unique_ptr<bench::SystemUnderLoad>>;
+
+// One for each combination of settings, and before each its twin of the baseline's program.
+Systems new_servers(bench::LocalWavetank::Setup setup, const BenchSettings& settings,
+                    const std::string& baseline) {
+    Systems systems;
+    for (const auto& [name, options, sessions] : settings.servers) {
+        setup.name = name;
+        setup.options = options;
+        setup.sessions = sessions;
+        if (!baseline.empty()) {
+            bench::LocalWavetank::Setup twin = setup;
+            twin.name.insert(0, kBaselineSystem);
+            twin.program = baseline;
+            systems.push_back(std::make_unique<bench::LocalWavetank>(twin));
+        }
+        systems.push_back(std::make_unique<bench::LocalWavetank>(setup));
+    }
+    return systems;
 }
 
 // Returns the running cluster, or new servers on this machine.
@@ -370,24 +395,130 @@ int not_measured(const Program& program, const Error& why) {
     return kExitFailed;
 }
 
-Result<int> bench_cluster(const Program& program, const Arguments& arguments, std::string* json) {
+// --- Stored results ---
+
+// The files of one build.
+struct Pool {
+    std::string name;
+    std::vector<ThroughputSession> sessions;
+};
+
+// `list` is a file, or several with commas between them.
+Result<Pool> read_pool(const std::string& list) {
+    std::error_code missing;
+    const char separator = std::filesystem::exists(list, missing) ? '\0' : ',';
+    Pool pool;
+    std::istringstream stream(list + separator);
+    for (std::string file; std::getline(stream, file, separator);) {
+        Result<ThroughputSession> session = bench::read_result_file(file);
+        if (!session.ok()) return session.error();
+        if (pool.sessions.empty()) pool.name = std::filesystem::path(file).stem().string();
+        pool.sessions.push_back(std::move(session.value()));
+    }
+    if (pool.sessions.size() > 1) pool.name += fmt::format(" +{}", pool.sessions.size() - 1);
+    return pool;
+}
+
+ThroughputSession joined(const Pool& pool) {
+    ThroughputSession all = pool.sessions.front();
+    for (std::size_t i = 1; i < pool.sessions.size(); ++i) {
+        const ThroughputSession& next = pool.sessions[i];
+        all.started += ", " + next.started;
+        all.samples.insert(all.samples.end(), next.samples.begin(), next.samples.end());
+    }
+    return all;
+}
+
+// Of two pools, the first one is the baseline.
+Result<int> report_pools(const Program& program, const std::vector<Pool>& pools,
+                         const BenchOutput& output) {
+    const std::optional<double> loss_max = output.baseline.loss_max;
+    std::vector<NamedThroughput> named;
+    for (const Pool& pool : pools) {
+        const bool is_used = std::ranges::count(named, pool.name, &NamedThroughput::name) > 0;
+        named.push_back({is_used ? fmt::format("{} ({})", pool.name, named.size() + 1) : pool.name,
+                         joined(pool)});
+    }
+    for (NamedThroughput& each : named) {
+        std::erase_if(each.session.samples, [&](const ThroughputSample& sample) {
+            return pools.size() > 1 && sample.system.starts_with(kBaselineSystem);
+        });
+    }
+    ThroughputChanges changes;
+    if (pools.size() == 1) changes = changes_within(named[0].session, loss_max);
+    if (pools.size() == 2)
+        changes = changes_between(pools[0].sessions, pools[1].sessions, loss_max);
+    if (loss_max && !changes.loss_max) {
+        return Error{
+            "--loss-max compares two builds: bench show BEFORE AFTER --loss-max 10. "
+            "Join several files of one build with commas"};
+    }
+    return report_bench(program, pools.size() == 1 ? named[0].session : side_by_side(named), output,
+                        changes);
+}
+
+Result<int> bench_show(const Program& program, const Arguments& arguments, std::string* json) {
     const Result<BenchOutput> output = bench_output(arguments, json);
     if (!output.ok()) return output.error();
-    if (arguments.words.size() > 1) {
-        return Error{fmt::format("'{}' belongs to no option", arguments.words[1])};
+    if (arguments.words.size() < 2) return Error{"which result file? Give at least one"};
+    if (option::kSet.in(arguments) || option::kVary.in(arguments))
+        return Error{"--set and --vary are for bench cluster"};
+    std::vector<std::string> lists(arguments.words.begin() + 1, arguments.words.end());
+    if (option::kBaseline.in(arguments)) {
+        if (lists.size() > 1) return Error{"with --baseline, join the other files with commas"};
+        lists.insert(lists.begin(), output.value().baseline.path);
     }
-    Result<bench::Plan> plan = read_plan(arguments);
-    if (!plan.ok()) return plan.error();
-    for (const std::string& notice : plan.value().notices) program.err << notice << "\n";
-    const Result<WantedHosts> wanted = read_wanted_hosts(arguments, plan.value());
-    if (!wanted.ok()) return wanted.error();
+    std::vector<Pool> pools;
+    for (const std::string& list : lists) {
+        Result<Pool> pool = read_pool(list);
+        if (!pool.ok()) return pool.error();
+        pools.push_back(std::move(pool.value()));
+    }
+    return report_pools(program, pools, output.value());
+}
+
+// The stored results of --baseline, if it names any, with only the cells of this plan.
+Result<std::vector<Pool>> read_stored(const Arguments& arguments, const BaselineOptions& baseline,
+                                      const bench::Plan& plan) {
+    if (baseline.loss_max && baseline.path.empty()) return Error{"--loss-max needs --baseline"};
+    for (const char* name : {option::kCluster.name, option::kHosts.name, option::kPredict.name}) {
+        if (baseline.program.empty() || !arguments.has(name)) continue;
+        return Error{
+            fmt::format("with --{}, --baseline must be a result file, not a program", name)};
+    }
+    if (baseline.path.empty() || !baseline.program.empty()) return std::vector<Pool>();
+    Result<Pool> pool = read_pool(baseline.path);
+    if (!pool.ok()) return pool.error();
+    const std::vector<ThroughputCell> cells = bench::cells_of(plan);
+    for (ThroughputSession& session : pool.value().sessions) {
+        std::erase_if(session.samples, [&](const ThroughputSample& sample) {
+            return std::ranges::count(cells, sample.cell) == 0;
+        });
+        if (session.samples.empty())
+            return Error{
+                "--baseline has none of these cells; give the options that it was made with"};
+    }
+    return std::vector{pool.value()};
+}
+
+// --- Measuring ---
+
+bench::Conditions further_conditions(const BenchSettings& settings,
+                                     const BaselineOptions& baseline) {
+    bench::Conditions all;
+    if (!baseline.program.empty()) all.emplace_back("baseline, build", baseline.build);
+    if (option::kCluster.in(settings.arguments))
+        all.emplace_back("wavetank, build", "not known, because the servers were started before");
+    if (!settings.text.empty()) all.emplace_back("settings", settings.text);
+    return all;
+}
+
+// `pools` has the stored baseline, if there is one.
+Result<int> measure_plan(const Program& program, const BenchSettings& settings,
+                         const bench::Plan& plan, const WantedHosts& wanted,
+                         const BenchOutput& output, std::vector<Pool> pools) {
+    const Arguments& arguments = settings.arguments;
     const bool on_hosts = option::kHosts.in(arguments);
-    if (option::kCluster.in(arguments))
-        use_size_of(option::kCluster.text(arguments), &plan.value());
-    if (option::kDryRun.in(arguments)) {
-        program.out << plan_text(plan.value());
-        return kExitPassed;
-    }
     const Result<TemporaryFolder> folder = TemporaryFolder::make(
         "bench",
         option::kDir.in(arguments) && !on_hosts ? option::kDir.text(arguments) : std::string("."));
@@ -395,30 +526,34 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments, st
     const std::string directory = folder.value().path();
     auto system = make_system(program, arguments, directory);
     if (!system.ok()) return system.error();
-    const auto predictor = make_predictor(program, arguments, plan.value(), directory);
+    const auto predictor = make_predictor(program, arguments, plan, directory);
     if (!predictor.ok()) return predictor.error();
+    bench::LocalWavetank::Setup servers = read_server_setup(program, arguments, directory).value();
     bench::Conditions hardware;
     if (on_hosts) {
         const EndBySignal signals(program.err, directory, "nothing was measured yet");
-        system = make_hosted_system(
-            wanted.value(), read_server_setup(program, arguments, directory).value(), &hardware);
-        if (!system.ok()) return not_measured(program, system.error());
+        if (auto error = move_to_hosts(wanted, &servers, &hardware))
+            return not_measured(program, *error);
     }
+    Systems systems = new_servers(std::move(servers), settings, output.baseline.program);
+    if (option::kCluster.in(arguments)) systems.front() = std::move(system.value());
     const Result<std::string> out = result_file(arguments);
     if (!out.ok()) return out.error();
     program.err << "results go to " << out.value() << "\n" << std::flush;
     std::optional<EndBySignal> signals;
-    signals.emplace(program.err, folder.value().path(),
+    signals.emplace(program.err, directory,
                     "`wavetank bench show " + out.value() + "` prints what was measured");
-    bench::SittingSetup sitting{.plan = plan.value(),
-                                .systems = {system.value().get()},
+    bench::SittingSetup sitting{.plan = plan,
+                                .systems = {},
                                 .build = build_info(),
-                                .directory = folder.value().path(),
+                                .directory = directory,
                                 .local = !on_hosts && !option::kCluster.in(arguments),
                                 .result_file = out.value(),
                                 .progress = program.err,
                                 .progress_is_terminal = program.err_is_terminal,
-                                .hosts = hardware};
+                                .hosts = hardware,
+                                .further = further_conditions(settings, output.baseline)};
+    for (const auto& each : systems) sitting.systems.push_back(each.get());
     if (const std::optional<Predictor>& simulator = predictor.value()) {
         sitting.predict = [&](const ThroughputCell& cell) { return simulator->predict(cell); };
         sitting.predictor = simulator->description();
@@ -428,30 +563,36 @@ Result<int> bench_cluster(const Program& program, const Arguments& arguments, st
     if (!session.ok()) return session.error();
     program.err << "results are in " << out.value()
                 << "; `wavetank bench show` prints them again\n";
-    return report_bench(program, session.value(), output.value());
+    pools.push_back({"now", {session.value()}});
+    return report_pools(program, pools, output);
 }
 
-Result<int> bench_show(const Program& program, const Arguments& arguments, std::string* json) {
-    const Result<BenchOutput> output = bench_output(arguments, json);
+Result<int> bench_cluster(const Program& program, const Arguments& given, std::string* json) {
+    const Result<BenchOutput> output = bench_output(given, json);
     if (!output.ok()) return output.error();
-    if (arguments.words.size() < 2) return Error{"which result file? Give at least one"};
-    std::vector<NamedThroughput> sessions;
-    for (std::size_t i = 1; i < arguments.words.size(); ++i) {
-        const std::string& file = arguments.words[i];
-        Result<ThroughputSession> session = bench::read_result_file(file);
-        if (!session.ok()) return session.error();
-        const std::string short_name = std::filesystem::path(file).stem().string();
-        const bool is_used =
-            std::any_of(sessions.begin(), sessions.end(),
-                        [&](const NamedThroughput& each) { return each.name == short_name; });
-        sessions.push_back(
-            {.name = is_used ? file : short_name, .session = std::move(session.value())});
-    }
-    if (sessions.size() == 1) return report_bench(program, sessions[0].session, output.value());
-    return report_bench(program, side_by_side(sessions), output.value(),
-                        sessions.size() == 2
-                            ? changes_between(sessions[0].session, sessions[1].session)
-                            : std::vector<ThroughputChange>());
+    if (given.words.size() > 1)
+        return Error{fmt::format("'{}' belongs to no option", given.words[1])};
+    const Result<BenchSettings> settings = read_bench_settings(program, given);
+    if (!settings.ok()) return settings.error();
+    const Arguments& arguments = settings.value().arguments;
+    Result<bench::Plan> plan = read_plan(arguments);
+    if (!plan.ok()) return plan.error();
+    for (const std::string& notice : plan.value().notices) program.err << notice << "\n";
+    const Result<WantedHosts> wanted = read_wanted_hosts(arguments, plan.value());
+    if (!wanted.ok()) return wanted.error();
+    if (option::kCluster.in(arguments))
+        use_size_of(option::kCluster.text(arguments), &plan.value());
+    const auto stored = read_stored(arguments, output.value().baseline, plan.value());
+    if (!stored.ok()) return stored.error();
+    if (!option::kDryRun.in(arguments))
+        return measure_plan(program, settings.value(), plan.value(), wanted.value(), output.value(),
+                            stored.value());
+    program.out << plan_text(plan.value());
+    const Systems systems = new_servers({}, settings.value(), output.value().baseline.program);
+    if (systems.size() == 1) return kExitPassed;
+    program.out << "\nEach cell is measured with these servers, in turns:\n";
+    for (const auto& system : systems) program.out << "  " << single_line(system->name()) << "\n";
+    return kExitPassed;
 }
 
 int bench_hardware(const Program& program, const Arguments& arguments) {
@@ -520,9 +661,17 @@ examples:
     row::option(option::kByServers, "",
                 "tables and plots have a column or point for each cluster size. The default then "
                 "is the message-count table and the payload table, for 3, 5, 7 and 13 servers"),
+    row::option(option::kSet, "PATH=VALUE",
+                "change a setting, as for measure: options.NAME, sessions.NAME, servers, "
+                "clients.count, clients.value_bytes, clients.rate, duration or measure.warmup"),
+    row::option(option::kVary, "PATH=A,B,...",
+                "print a row for each value, or for each combination"),
+    row::option(option::kBaseline, "FILE",
+                "compare with this result file, or with this other build of the program, whose "
+                "servers are then measured in turns with ours"),
     row::option(option::kLossMax, "PERCENT",
-                "with `show BEFORE AFTER`: FAIL (exit code 1) if a cell regressed by more than "
-                "this, and UNKNOWN (2) if the repeats are inconclusive"),
+                "with --baseline or `show BEFORE AFTER`: FAIL (exit code 1) if a cell is worse by "
+                "more than this, and UNKNOWN (2) if the repeats cannot tell; implies --repeats 9"),
     row::option(option::kHosts, "LIST",
                 "start the servers on these hosts, as 'wavetank cluster start' does, with TLS; the "
                 "load comes from this machine"),
@@ -592,10 +741,12 @@ more examples:
   wavetank bench cluster --cluster /tmp/three/cluster.textproto
   wavetank bench cluster --hosts db1,db2,db3 --dir /mnt/ssd
   wavetank bench cluster --delay 2ms --reads 50 --servers 3,5 --predict
-  wavetank bench show monday.sqlite friday.sqlite
+  wavetank bench cluster --vary options.entries_per_message_max=1,256
+  wavetank bench cluster --baseline main/wavetank --loss-max 5
+  wavetank bench show old1.sqlite,old2.sqlite new1.sqlite,new2.sqlite
 
-exit code: 0 everything was measured, 1 something could not be measured,
-64 wrong usage or file, 74 the --json file could not be written
+exit code: 0 everything was measured, 1 something could not be measured or has lost
+too much, 2 unknown, 64 wrong usage or file, 74 --json could not be written
 )"),
     row::verb({"cluster", "show"}),
     row::conflict(option::kHosts, option::kCluster),

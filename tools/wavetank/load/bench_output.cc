@@ -2,12 +2,13 @@
 #include "tools/wavetank/load/bench_output.h"
 
 #include <fmt/format.h>
+
+#include <algorithm>
 #include <map>
-#include <set>
-#include <sstream>
 
 #include "core/base/text.h"
-#include "reports/session.h"
+#include "reports/result.h"
+#include "reports/tally.h"
 #include "reports/throughput/throughput_page.h"
 #include "reports/throughput/throughput_plot.h"
 #include "reports/throughput/throughput_svg.h"
@@ -20,7 +21,7 @@ namespace {
 
 struct Shown {
     const ThroughputSession& session;
-    const std::vector<ThroughputChange>& changes;
+    const ThroughputChanges& changes;
     bool by_servers;
     std::vector<ThroughputGrid> grids;
     std::size_t columns;
@@ -36,91 +37,48 @@ const std::map<std::string, std::string (*)(const Shown&)> kFormats = {
          return it.by_servers ? svg_by_servers(it.session) : throughput_svg(it.session);
      }}};
 
-Verdict judge_losses(std::ostream& out, const std::vector<ThroughputChange>& changes, double most,
-                     bool all_measured) {
-    std::map<Loss, std::size_t> cells;
-    for (const ThroughputChange& change : changes) ++cells[loss_of(change, most)];
-    const auto say = [&](const char* verdict, Loss loss, const char* words) {
-        out << fmt::format("{}  {} of {} cells {} {:g} %\n", verdict, cells[loss], changes.size(),
-                           words, most * 100);
-    };
-    if (cells[Loss::Beyond] > 0) {
-        say("FAIL", Loss::Beyond, "lost more than");
-        return Verdict::Fail;
-    }
-    if (changes.empty()) {
-        out << "UNKNOWN  the first file has no measurements\n";
-        return Verdict::Unknown;
-    }
-    if (cells[Loss::Uncertain] > 0) {
-        say("UNKNOWN", Loss::Uncertain, "could not be shown to lose at most");
-        std::set<std::string> reasons;
-        for (const ThroughputChange& change : changes) {
-            if (loss_of(change, most) != Loss::Uncertain) continue;
-            reasons.insert(change.doubt.empty() ? "the repeats differ too much" : change.doubt);
-        }
-        for (const std::string& reason : reasons) out << "      " << reason << "\n";
-        return Verdict::Unknown;
-    }
-    if (!all_measured) {
-        out << "UNKNOWN  a measurement failed in a cell that was not compared\n";
-        return Verdict::Unknown;
-    }
-    say("PASS", Loss::Within, "lost at most");
-    return Verdict::Pass;
-}
-
 }  // namespace
-
-Result<uint64_t> read_percent(const std::string& name, std::string text) {
-    if (text.ends_with('%')) text.pop_back();
-    return read_number(name, text, {.max = 100});
-}
 
 Result<BenchOutput> bench_output(const Arguments& arguments, std::string* json) {
     BenchOutput output{
         .format = option::kFormat.in(arguments) ? option::kFormat.text(arguments) : "text",
         .plot = option::kPlot.text(arguments),
         .by_servers = option::kByServers.in(arguments),
-        .loss_max = std::nullopt,
+        .baseline = {},
         .json = json};
     if (!kFormats.contains(output.format)) {
         return Error{fmt::format("--format is '{}'; it can be text, markdown, csv, json or svg",
                                  output.format)};
     }
-    if (option::kLossMax.in(arguments)) {
-        if (arguments.words.size() != 3 || arguments.words[0] != "show") {
-            return Error{"--loss-max compares two files: bench show BEFORE AFTER --loss-max 10"};
-        }
-        const Result<uint64_t> percent =
-            read_percent("--loss-max", option::kLossMax.text(arguments));
-        if (!percent.ok()) return percent.error();
-        output.loss_max = static_cast<double>(percent.value()) / 100;
-    }
+    const Result<BaselineOptions> baseline = read_baseline_options(arguments);
+    if (!baseline.ok()) return baseline.error();
+    output.baseline = baseline.value();
     if (!option::kPlot.in(arguments)) return output;
     if (auto error = check_plot_file(output.plot)) return *error;
     return output;
 }
 
 Result<int> report_bench(const Program& program, const ThroughputSession& session,
-                         const BenchOutput& output, const std::vector<ThroughputChange>& changes) {
-    bool all_measured = true;
-    for (const ThroughputSample& each : session.samples) {
-        if (!each.problem.empty() || each.failed > 0) all_measured = false;
-    }
-    std::ostringstream losses;
-    Verdict verdict = all_measured ? Verdict::Pass : Verdict::Fail;
-    if (output.loss_max) verdict = judge_losses(losses, changes, *output.loss_max, all_measured);
-    Shown shown{session,
-                changes,
-                output.by_servers,
-                output.by_servers ? grids_by_servers(session) : grids_of(session, changes.empty()),
-                text_columns(program),
-                verdict};
-    if (!changes.empty()) shown.grids.push_back(change_grid(changes, output.loss_max));
+                         const BenchOutput& output, const ThroughputChanges& changes) {
+    const bool all_measured = std::ranges::all_of(
+        session.samples, [](const auto& each) { return each.problem.empty() && each.failed == 0; });
+    // With a limit, a measurement that has failed leaves its cell open.
+    const Verdict verdict = changes.loss_max ? judge({}, loss_requirements(changes), "", {}).verdict
+                            : all_measured   ? Verdict::Pass
+                                             : Verdict::Fail;
+    const std::string losses =
+        changes.loss_max ? verdict_word(verdict, false) + "  " + loss_text(changes) : "";
+    Shown shown{
+        session,
+        changes,
+        output.by_servers,
+        output.by_servers ? grids_by_servers(session) : grids_of(session, changes.rows.empty()),
+        text_columns(program),
+        verdict};
+    if (!changes.rows.empty()) shown.grids.push_back(change_grid(changes));
     program.out << kFormats.at(output.format)(shown);
-    if (output.format == "markdown" && output.loss_max)
-        program.out << "\n### Verdict\n\n" << indented(losses.str(), "    ");
+    if (output.format == "markdown" && changes.loss_max)
+        program.out << "\n### Verdict\n\n" << indented(losses, "    ");
     if (output.json != nullptr) *output.json = kFormats.at("json")(shown);
     if (!output.plot.empty()) {
         const PlotSource source{.script =
@@ -134,7 +92,7 @@ Result<int> report_bench(const Program& program, const ThroughputSession& sessio
                                     }};
         if (auto error = draw_plot(program, output.plot, source)) return *error;
     }
-    (output.format == "text" ? program.out : program.err) << losses.str();
+    (output.format == "text" ? program.out : program.err) << losses;
     return exit_code(verdict);
 }
 

@@ -6,6 +6,7 @@
 #include "core/base/result.h"
 #include "reports/throughput/throughput_change.h"
 #include "tools/wavetank/base/subcommand.h"
+#include "tools/wavetank/simulate/baseline_options.h"
 
 namespace wavetank {
 
@@ -13,21 +14,17 @@ struct BenchOutput {
     std::string format;
     std::string plot;  // the file to draw; empty: none
     bool by_servers = false;
-    std::optional<double> loss_max;  // from 0 to 1
-    std::string* json = nullptr;     // gets the results as JSON; see run_with_json
+    BaselineOptions baseline;
+    std::string* json = nullptr;  // gets the results as JSON; see run_with_json
 };
-
-// Reads "5" or "5%".
-Result<uint64_t> read_percent(const std::string& name, std::string text);
 
 // Reads the options for these. An error if the plot could not be drawn, so that nobody learns this
 // after a long measurement.
 Result<BenchOutput> bench_output(const Arguments& arguments, std::string* json);
 
 // Prints and draws the results. Returns the exit code: 1 if something could not be measured.
-// With `loss_max` it is the verdict on the changes.
+// With a limit for losses it is the verdict on the changes.
 Result<int> report_bench(const Program& program, const ThroughputSession& session,
-                         const BenchOutput& output,
-                         const std::vector<ThroughputChange>& changes = {});
+                         const BenchOutput& output, const ThroughputChanges& changes);
 
 }  // namespace wavetank

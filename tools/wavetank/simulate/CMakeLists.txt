@@ -1,7 +1,8 @@
 include(system_templates.cmake)
 
 wavetank_layer(NAME tools/wavetank/simulate
-    SOURCES bisect_command.cc check_command.cc check_history_command.cc diff_command.cc executable_options.cc
+    SOURCES baseline_options.cc
+            bisect_command.cc check_command.cc check_history_command.cc diff_command.cc executable_options.cc
             explain_command.cc hunt_command.cc inert_output.cc kept_failures.cc list_command.cc
             measure_command.cc new_command.cc
             progress_line.cc replay_command.cc report_files.cc run_command.cc run_request.cc run_session.cc

@@ -6,6 +6,9 @@
 #include <list>
 #include <sstream>
 
+#include "core/process/subprocess.h"
+#include "core/text/text_file.h"
+#include "reports/measure/measured_change.h"
 #include "reports/measure/measured_data.h"
 #include "reports/measure/measured_plot.h"
 #include "reports/measure/measured_tables.h"
@@ -17,6 +20,7 @@
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/plot_file.h"
 #include "tools/wavetank/base/report_stand_ins.h"
+#include "tools/wavetank/simulate/baseline_options.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/executable_options.h"
 #include "tools/wavetank/simulate/progress_line.h"
@@ -155,6 +159,15 @@ Result<std::optional<SystemSetup>> executable_to_measure(const Arguments& given,
     return saved;
 }
 
+Result<Runner*> add_library(const Program& program, const std::string& path, const Runner& core,
+                            std::list<Library>* libraries) {
+    if (!program.examples.empty())
+        return Error{"--system is only for the key-value store of `wavetank`"};
+    const Result<SystemSetup> system = load_system_file({.library = path, .upgrade = std::nullopt});
+    if (!system.ok()) return system.error();
+    return &libraries->emplace_back(system.value(), core).runner;
+}
+
 // Without --system, the libraries of saved failures take its place.
 Result<std::vector<MeasuredSystem>> read_systems(const Program& program, const Arguments& given,
                                                  const std::vector<LoadedScenario>& files,
@@ -180,19 +193,88 @@ Result<std::vector<MeasuredSystem>> read_systems(const Program& program, const A
     if (const std::optional<SystemSetup>& system = executable.value())
         systems.push_back({"executable", &libraries->emplace_back(*system, core).runner});
     for (const std::string& path : paths) {
-        if (!program.examples.empty()) {
-            return Error{"--system is only for the key-value store of `wavetank`"};
-        }
-        const Result<SystemSetup> system =
-            load_system_file({.library = path, .upgrade = std::nullopt});
-        if (!system.ok()) return system.error();
+        const Result<Runner*> runner = add_library(program, path, core, libraries);
+        if (!runner.ok()) return runner.error();
         const std::string name = name_of_library(path);
         const bool is_used = std::ranges::count(systems, name, &MeasuredSystem::name) > 0;
-        systems.push_back(
-            {is_used ? path : name, &libraries->emplace_back(system.value(), core).runner});
+        systems.push_back({is_used ? path : name, runner.value()});
     }
     if (systems.empty()) return Error{"--no-core needs --system or --exec"};
     return systems;
+}
+
+// A library or an application has no commit that Wavetank knows, so a digest of its bytes names it.
+std::string build_text(const Program& program, const std::vector<MeasuredSystem>& systems) {
+    std::string text = to_string(systems.front().runner->options().build);
+    for (const auto& [name, runner] : systems) {
+        const bool is_core = runner->engine().system().empty();
+        if (is_core && program.examples.empty()) continue;
+        text += fmt::format("; {} {}", is_core ? "application" : name,
+                            digest_text(runner->digest_of_tested()));
+    }
+    return text;
+}
+
+Result<Measured> measure_with_progress(const Program& program, const MeasureRequest& request,
+                                       Measuring& measuring) {
+    ProgressLine progress(program.err, program.err_is_terminal, measuring.planned(), {});
+    Result<Measured> measured =
+        measuring.run([&](const VerdictCounts& counts) { progress.show(counts); });
+    progress.clear();
+    if (measured.ok()) measured.value().build = build_text(program, request.systems);
+    return measured;
+}
+
+// The JSON of another build for the same runs. It gets our files, and not those of its own library.
+Result<std::string> json_of_build(const std::string& program, const Arguments& given,
+                                  const std::vector<LoadedScenario>& files) {
+    Arguments passed = given;
+    for (const char* own :
+         {option::kBaseline.name, option::kLossMax.name, option::kFormat.name, option::kPlot.name,
+          option::kKind.name, option::kJson.name, option::kJunit.name, option::kJunitFlavor.name})
+        passed.options.erase(own);
+    std::vector<std::string> words = {program, "measure", "--json=-"};
+    for (const auto& [name, values] : passed.options) {
+        const std::string spelled = name == kLibraries.name ? option::kSystems.name : name;
+        for (const std::string& value : values)
+            words.push_back("--" + spelled + (value.empty() ? "" : "=" + value));
+    }
+    for (const LoadedScenario& file : files) words.push_back(file.file);
+    const Result<ProgramResult> ended = run_to_end({.setup = {.words = words, .tied = true}});
+    if (!ended.ok()) return ended.error();
+    if (ended.value().code <= kExitUnknown) return ended.value().output;
+    return Error{fmt::format("its `measure` ended with the exit code {}", ended.value().code)};
+}
+
+// Reads the table of --baseline, or makes it with the scenarios of `request`.
+Result<std::string> json_of_baseline(const Program& program, const Arguments& given,
+                                     const BaselineOptions& baseline, MeasureRequest request,
+                                     const Runner& core) {
+    if (!baseline.program.empty()) return json_of_build(baseline.program, given, request.scenarios);
+    if (!is_system_file(baseline.path))
+        return read_text_file(baseline.path, {.name = "results", .bytes_max = 1 << 28});
+    std::list<Library> libraries;
+    const Result<Runner*> runner = add_library(program, baseline.path, core, &libraries);
+    if (!runner.ok()) return runner.error();
+    request.systems = {{name_of_library(baseline.path), runner.value()}};
+    Result<Measuring> measuring = Measuring::plan(request);
+    if (!measuring.ok()) return measuring.error();
+    const Result<Measured> measured = measure_with_progress(program, request, measuring.value());
+    if (runner.value()->signal() != 0) return Error{"its runs were interrupted"};
+    return measured.ok() ? Result<std::string>(measured_json(measured.value())) : measured.error();
+}
+
+// An empty table without --baseline.
+Result<StoredTable> read_baseline(const Program& program, const Arguments& given,
+                                  const BaselineOptions& baseline, const MeasureRequest& request,
+                                  const Runner& core) {
+    if (baseline.path.empty()) return StoredTable();
+    const Result<std::string> json = json_of_baseline(program, given, baseline, request, core);
+    Result<StoredTable> table = json.ok() ? parse_measured_json(json.value()) : json.error();
+    if (!table.ok())
+        return Error{printable("--baseline " + baseline.path + ": " + table.error().message)};
+    if (table.value().build.empty()) table.value().build = baseline.build;
+    return table;
 }
 
 // Returns the exit code.
@@ -228,6 +310,8 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
     if (!request.ok()) return request.error();
     const Result<Output> output = read_output(arguments);
     if (!output.ok()) return output.error();
+    const Result<BaselineOptions> baseline = read_baseline_options(arguments);
+    if (!baseline.ok()) return baseline.error();
     Result<LoadedScenarios> loaded = load_scenarios(runner.engine(), arguments.words);
     if (loaded.ok()) request.value().scenarios = std::move(loaded.value().scenarios);
     std::list<Library> libraries;
@@ -241,14 +325,17 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
         program.err << measuring.error().message << "\n";
         return kExitUsage;
     }
+    const auto before =
+        read_baseline(program, arguments, baseline.value(), request.value(), runner);
+    if (!before.ok()) return before.error();
     if (const auto problem = begin_reports(arguments, "")) return Error{*problem};
     const Session session = session_from_now(runner);
-    ProgressLine progress(program.err, program.err_is_terminal, measuring.value().planned(), {});
-    Result<Measured> measured =
-        measuring.value().run([&](const VerdictCounts& counts) { progress.show(counts); });
-    progress.clear();
+    Result<Measured> measured = measure_with_progress(program, request.value(), measuring.value());
     if (!measured.ok()) return measured.error();
     measured.value().in_detail = option::kDetails.in(arguments);
+    if (const auto& [path, other, build, loss_max] = baseline.value(); !path.empty())
+        measured.value().comparison =
+            changes_since(before.value(), path, measured.value(), loss_max);
     if (json != nullptr) *json = measured_json(measured.value());
     const int code = report(program, measured.value(), output.value(), session);
     for (const MeasuredSystem& system : systems.value()) {
@@ -263,6 +350,10 @@ Result<int> run_with_core(const Program& program, const Arguments& given) {
     if (auto system = arguments.options.extract(option::kSystems.name)) {
         arguments.options[kLibraries.name] = system.mapped();
     }
+    // Two versions of a library are compared with each other, and not with our core.
+    if (is_system_file(option::kBaseline.text(given)) &&
+        (kLibraries.in(arguments) || option::kExec.in(arguments)))
+        arguments.options[option::kNoCore.name] = {""};
     return run_with_runner_and_json(program, arguments, measure_and_report);
 }
 
@@ -285,7 +376,7 @@ three_regions and figure_16 for this (docs/measure.md).
     row::option(option::kFigure, "LIST", "the figures to show: throughput,write_p99,..., or all"),
     row::option(option::kLimit, "'F.p99 < X'", "fail unless this holds, as in 'outage.max < 1s'"),
     row::option(option::kSystems, "LIBRARY", "also measure this Raft library; may be repeated"),
-    row::option(option::kFormat, "NAME", "text (default), markdown, csv or json"),
+    row::option(option::kBaseline, "FILE", "compare with stored JSON, a library or another build"),
     row::output(option::kPlot, "plot the figures: .svg, .pdf, .png or .html"),
     row::text(R"(
 examples:
@@ -295,6 +386,10 @@ examples:
     row::more(),
     row::like(kExecutableOptions),
     row::text("\nmore options:\n"),
+    row::option(option::kLossMax, "PERCENT",
+                "with --baseline: FAIL if a figure is worse by more than this, and UNKNOWN if the "
+                "seeds cannot tell"),
+    row::option(option::kFormat, "NAME", "text (default), markdown, csv or json"),
     row::option(option::kSeed, "N", "only this seed"),
     row::option(option::kVariant, "NAME", "only this variant of the file; may be repeated"),
     row::option(option::kDetails, "", "show every figure with median, mean, p99 and maximum"),
@@ -340,6 +435,7 @@ exit code: 0 all runs passed and all limits hold, 1 a run or a limit failed, 2
 unknown, 64 wrong usage or file, 74 a file could not be written, 130 Ctrl-C
 )"),
     row::conflict(option::kSeed, option::kSeeds),
+    row::needs(option::kLossMax, option::kBaseline),
 };
 
 constexpr CommandTable kMeasureRunsCommand{

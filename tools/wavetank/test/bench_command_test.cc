@@ -114,7 +114,7 @@ TEST(BenchCommand, ComparesAndDrawsResultFiles) {
     arguments.insert(arguments.end(), {"--plot", folder + "/page.html"});
     const Called called = bench_with(arguments);
     EXPECT_EQ(called.code, kExitPassed) << called.err;
-    EXPECT_THAT(called.out, HasSubstr("Change from the first file to the second"));
+    EXPECT_THAT(called.out, HasSubstr("Compared with the baseline"));
     EXPECT_THAT(called.out, testing::Not(HasSubstr("compared with the others")));
     EXPECT_THAT(
         bench_with({"show", arguments[1], arguments[2], "--loss-max=5", "--format=markdown"}).out,

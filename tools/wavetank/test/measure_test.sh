@@ -22,6 +22,39 @@ says() {
     cat out err | grep -E -- "$1" >/dev/null || fail "nothing matches: $1"
 }
 
+baselines() {
+    local runs=(measure failover --seeds 1..30 --figure failover --jobs 1) format
+    local slower=(--set options.election_timeout_min=450ms --set options.election_timeout_max=900ms)
+    for format in text markdown csv json; do
+        ends 0 "${runs[@]}" --format $format --json before.json
+        grep -qF "$("$program" --version | head -1 | cut -d, -f1)" out || fail "the $format names no build"
+    done
+    ends 0 "${runs[@]}" --baseline before.json --loss-max 0
+    ends 1 "${runs[@]}" "${slower[@]}" --baseline before.json --loss-max 10 --junit loss.xml
+    says '^ +failover.mean: [23]\.[0-9]+ times the baseline'
+    grep -q '<failure.*times the baseline' loss.xml || fail "JUnit lacks the loss"
+    # The JSON of 0.7.0 lacks these two fields.
+    sed -E '/^ *"(build|complete)":/d' before.json >release.json
+    ends 0 "${runs[@]}" --baseline release.json --loss-max 0
+    # Another build gets the same options. This one is slower.
+    printf '#!/bin/sh\n[ "$1" = measure ] && set -- "$@" %s\nexec "%s" "$@"\n' "${slower[*]}" "$program" >other
+    chmod +x other
+    ends 0 "${runs[@]}" --vary servers=3,5 --baseline other --loss-max 0
+    says '^ +5 +failover.mean +0\.[34]'
+    cp "$library" before.so
+    ends 0 "${runs[@]}" --system "$library" --baseline before.so --loss-max 0
+    says '1 of 1 cells lost at most'
+    ends 64 "${runs[@]}" --loss-max 10
+    ends 64 "${runs[@]}" --baseline loss.xml
+
+    ends 0 bench cluster --dry-run --vary servers=3,5 --vary options.entries_per_message_max=1,256 --set options.election_timeout_min=1s
+    says 'servers +3, 5'
+    says '^  entries_per_message_max=256$'
+    ends 64 bench cluster --dry-run --set network.latency=1ms
+    ends 64 bench cluster --dry-run --set options.heartbeat=1ms
+    ends 64 bench cluster --dry-run --vary servers=3,5 --servers 3
+}
+
 simulated() {
     local grid=(failover --vary "servers=3,5" --vary "options.election_timeout_max=200ms,1s" --seeds 1..20)
     ends 0 measure "${grid[@]}" --jobs 1 --format json
@@ -30,7 +63,7 @@ simulated() {
     cmp alone out || fail "the results depend on the number of workers"
     grep -q '<svg.*5 servers' plots/grid.html || fail "the page has no plot"
     ends 0 measure "${grid[@]}" --format csv
-    says '^5,1s,failover,ms,median,[0-9.]+,[0-9.]+,[0-9.]+,20,20,0,0$'
+    says '^5,1s,failover,ms,median,[0-9.]+,[0-9.]+,[0-9.]+,20,20,0,0,"wavetank [0-9]'
     ends 1 measure "${grid[@]}" --limit 'failover.median < 200ms'
     says '^ +5 +200ms .* pass$'
     says '^ +3 +1s .* fail$'
@@ -139,6 +172,11 @@ limits_of_one_run() {
             --set 'measure.limit=write_latency.max < 500ms'
         judged 2 "$command" "duration: '2100ms' step { at: '2s' crash { target { leader: true } } }" 'elections.max <= 0'
         judged 2 "$command" "duration: '8s' nemesis { crash: 1 } step { at: '4s' stop_nemesis {} }" 'outage.max < 100ms' --set measure.warmup=5s
+        local early="duration: '3s' step { when { operations_ok: 5 } crash { target" settled=('throughput.min > 1' --set measure.warmup=2s)
+        judged 0 "$command" "$early { random_followers: 1 } } }" "${settled[@]}"
+        judged 2 "$command" "$early { leader: true } } }" "${settled[@]}"
+        judged 2 "$command" "$early { random_followers: 1 } restart_after: '1s' } }" "${settled[@]}"
+        judged 2 "$command" "$early { random_followers: 1 } } } step { after: '1s' restart { target { all: true } } }" "${settled[@]}"
         judged 2 "$command" "step { when { metric: TERM min: 50 } within: '1s' }" 'throughput.min > 1000000' --known-failure 'timeline: at least 50'
         judged 0 "$command" "clients { operation_timeout: '1s' } step { at: '1s' $dark } step { stop_clients {} }" 'outage.max < 2s'
         judged 2 "$command" "step { measure { name: 'led' holds { leader_exists: true } } }" 'led < 0.00001%' --set measure.seeds=1
@@ -303,6 +341,13 @@ real() {
     says 'Measured, and predicted'
     ends 0 bench show writes.sqlite --format csv
     awk -F, 'NR > 1 && $13 >= 40e6 { ++found } END { exit found != 2 }' out || fail "no delay"
+    # The other build shows the cluster file that its servers get.
+    printf '#!/bin/sh\n[ "$1" = serve ] && cat "$5" >>"%s/seen"\nexec "%s" "$@"\n' "$PWD" "$program" >other
+    chmod +x other
+    ends 2 "${cell[@]}" --vary options.entries_per_message_max=7,8 --baseline other --loss-max 100 --results turns.sqlite
+    [[ $(grep -c 'entries_per_message_max: 7' seen) == 3 ]] || fail "the baseline has not run with the setting"
+    ends 2 bench show turns.sqlite --loss-max 100
+    says '^UNKNOWN  2 of 2 cells'
     ends 0 "${cell[@]}" --reads 100 --results reads.sqlite --format csv
     awk -F, '$2 == "wavetank" && $18 < $8 { found = 1 } END { exit !found }' out || fail "reads were written"
 }
