@@ -92,7 +92,7 @@ class Bench(unittest.TestCase):
         self.call(WAVETANK, "bench", "show", "old", "same", "--loss-max", "10", code=2)
         self.assertIn(" 0.500 ", self.call(WAVETANK, "bench", "show", "old", "slow").stdout)
         self.call(WAVETANK, "bench", "show", "old", "--loss-max", "10", code=64)
-        self.call(WAVETANK, "bench", "show", "slow", "--baseline", "old", "--loss-max", "10", code=1)
+        self.call(WAVETANK, "bench", "show", "slow", "--baseline", "old", "--loss-max=10", code=1)
         pooled = self.call(WAVETANK, "bench", "show", "old,same", "slow,noisy", "--loss-max", "10",
                            code=2)
         self.assertIn("old +1", pooled.stdout)

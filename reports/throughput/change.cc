@@ -79,7 +79,8 @@ std::string name_in(const Comparison& comparison, const Change& change) {
     std::string name;
     for (std::size_t i = 0; i < change.keys.size(); ++i) {
         const auto& [key, value] = change.keys[i];
-        if (differs_in_table(comparison, i) && !value.empty()) name += key + " " + value + ", ";
+        if (differs_in_table(comparison, i) && !value.empty())
+            name += fmt::format("{} {}, ", key, value);
     }
     return single_line(name + change.figure);
 }
@@ -159,7 +160,7 @@ nlohmann::ordered_json change_json(const Comparison& comparison, const Change& c
 std::vector<Requirement> loss_requirements(const Comparison& comparison) {
     std::vector<Requirement> rows;
     if (!comparison.loss_max) return rows;
-    const auto add = [&](std::string name, Requirement::State state, std::string message) {
+    const auto add = [&](std::string name, Requirement::State state, const std::string& message) {
         rows.push_back({RequirementKind::OfLimit, "baseline", "", std::move(name), state,
                         single_line(message)});
     };

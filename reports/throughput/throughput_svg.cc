@@ -216,7 +216,7 @@ std::vector<std::string> build_lines(const ThroughputSession& session) {
     std::vector<std::string> lines;
     for (const auto& [name, text] : session.conditions) {
         if (!name.ends_with("build")) continue;
-        for (std::string& line : wrapped(printable(name + ": " + text), kColumns))
+        for (std::string& line : wrapped(printable(fmt::format("{}: {}", name, text)), kColumns))
             lines.push_back(std::move(line));
     }
     return lines;

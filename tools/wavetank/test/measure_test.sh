@@ -37,6 +37,7 @@ baselines() {
     sed -E '/^ *"(build|complete)":/d' before.json >release.json
     ends 0 "${runs[@]}" --baseline release.json --loss-max 0
     # Another build gets the same options. This one is slower.
+    # shellcheck disable=SC2016  # the script expands these
     printf '#!/bin/sh\n[ "$1" = measure ] && set -- "$@" %s\nexec "%s" "$@"\n' "${slower[*]}" "$program" >other
     chmod +x other
     ends 0 "${runs[@]}" --vary servers=3,5 --baseline other --loss-max 0
@@ -342,6 +343,7 @@ real() {
     ends 0 bench show writes.sqlite --format csv
     awk -F, 'NR > 1 && $13 >= 40e6 { ++found } END { exit found != 2 }' out || fail "no delay"
     # The other build shows the cluster file that its servers get.
+    # shellcheck disable=SC2016  # the script expands these
     printf '#!/bin/sh\n[ "$1" = serve ] && cat "$5" >>"%s/seen"\nexec "%s" "$@"\n' "$PWD" "$program" >other
     chmod +x other
     ends 2 "${cell[@]}" --vary options.entries_per_message_max=7,8 --baseline other --loss-max 100 --results turns.sqlite
