@@ -28,7 +28,7 @@ COLUMNS_OF_B4C874CA = (
     "table,system,servers,payload_bytes,concurrency,rate,repeat,acknowledged,refused,failed,unsent,"
     "elapsed_ns,p50_ns,p99_ns,p999_ns,max_ns,syncs,commits,server_cpu_ns,client_cpu_ns,"
     "memory_peak_bytes,others_percent,steal_percent,problem")
-LATER_COLUMNS = ",messages,messages_per_second,bytes,kernel_cpu_ns"
+LATER_COLUMNS = ",messages,messages_per_second,bytes,kernel_cpu_ns,build"
 
 
 class Bench(unittest.TestCase):

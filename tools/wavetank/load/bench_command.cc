@@ -745,8 +745,8 @@ more examples:
   wavetank bench cluster --baseline main/wavetank --loss-max 5
   wavetank bench show old1.sqlite,old2.sqlite new1.sqlite,new2.sqlite
 
-exit code: 0 everything was measured, 1 something could not be measured or has lost
-too much, 2 unknown, 64 wrong usage or file, 74 --json could not be written
+exit code: 0 everything was measured, 1 something could not be measured or has
+lost too much, 2 unknown, 64 wrong usage or file, 74 --json was not written
 )"),
     row::verb({"cluster", "show"}),
     row::conflict(option::kHosts, option::kCluster),
