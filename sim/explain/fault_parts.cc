@@ -1,6 +1,7 @@
 // The faults of a story. Each is one step, which says how long the fault has lasted.
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "sim/explain/teller.h"
 #include "sim/observe/findings.h"
@@ -94,7 +95,7 @@ bool may_explain(const Teller& teller, const Moment& m, const Suspects& suspects
                (suspects.old_disks_count &&
                 std::ranges::count(teller.subject().servers, m.server) > 0);
     }
-    if (m.kind == Kind::DiskFails) return is_kind(FaultKind::Disk) && teller.names(m.server);
+    if (m.kind == Kind::DiskFails) return false;  // see tell_disk_errors
     if (!is_recent || (m.kind == Kind::Fault && !is_kind(m.fault))) return false;
     if (m.server) return teller.names(m.server);
     if (m.fault == FaultKind::Network && !suspects.delays_count && !loses_a_message(teller, m))
@@ -147,8 +148,7 @@ void tell_faults(Teller& teller, const Suspects& suspects) {
     const std::size_t size_max = teller.size() + kFaultsMax;
     for (const Moment* m : faults) {
         if (teller.size() >= size_max) return;
-        const bool of_disk = m->kind == Kind::DiskFails || m->kind == Kind::Wiped ||
-                             (m->kind == Kind::Down && !m->words.empty());
+        const bool of_disk = m->kind == Kind::Wiped || (m->kind == Kind::Down && !m->words.empty());
         tell_fault(teller, of_disk ? Teller::Main : Teller::Fault, *m);
     }
 }
@@ -165,6 +165,34 @@ void tell_faults_in_force(Teller& teller) {
         if (m.kind == Kind::Down && !states.empty() && std::ranges::all_of(states, lacks_it))
             continue;
         tell_fault(teller, Teller::Wrong, m);
+    }
+}
+
+void tell_faults_before_recovery(Teller& teller) {
+    const Course& course = teller.course();
+    const std::size_t size_max = teller.size() + 2;
+    Teller::Weight weight = Teller::Wrong;
+    for (auto m = course.moments.rbegin(); m != course.moments.rend(); ++m) {
+        const bool has_lasted = m->event < course.recovery && m->ended >= course.recovery;
+        if (!has_lasted || m->ended == Moment::kInForce || teller.size() >= size_max) continue;
+        tell_fault(teller, std::exchange(weight, Teller::Detail), *m);
+    }
+}
+
+void tell_disk_errors(Teller& teller, bool is_concerned) {
+    constexpr std::size_t kServersMax = 2;
+    Found errors = teller.find(
+        Kind::DiskFails, [&](const Moment& m) { return is_concerned || teller.names(m.server); });
+    const auto is_of_subject = [&](const Moment* m) {
+        return std::ranges::count(teller.subject().servers, m->server) > 0;
+    };
+    std::ranges::reverse(errors);
+    std::ranges::stable_partition(errors, is_of_subject);
+    std::set<ServerId> told;
+    for (const Moment* m : errors) {
+        if (told.size() == kServersMax || !told.insert(m->server).second) continue;
+        const bool is_main = is_of_subject(m) || (is_concerned && told.size() == 1);
+        tell_fault(teller, is_main ? Teller::Wrong : Teller::Main, *m);
     }
 }
 

@@ -114,8 +114,9 @@ void tell_commands(Teller& teller) {
                 });
             if (appended.empty()) continue;
             tell_leader_of(teller, term);
-            teller.choose(Teller::Main, {appended.front()},
-                          phrase("appends that command as entry {} of term {}", index, term));
+            teller.choose(named ? Teller::Cause : Teller::Main, {appended.front()},
+                          phrase("appends that command as entry {} of term {} ({})", index, term,
+                                 entry.words));
         }
     }
 }

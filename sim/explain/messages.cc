@@ -97,7 +97,8 @@ const Said* Messages::on_request(uint64_t event, ServerId at, const ClientReques
             .kind = request.kind == RequestKind::Status ? SaidKind::Sign : SaidKind::Request,
             .words = words_of_wish(request),
             .request = request.request,
-            .command = {request.session, request.sequence}};
+            .command = {request.session, request.sequence},
+            .wish = request.kind};
     });
     if (said.came++ == 0) said.first_came = event;
     said.last_came = event;
@@ -115,6 +116,8 @@ void Messages::on_reply(uint64_t event, ServerId from, const ClientReply& reply)
         const Said& request = all_[place->second - forgotten_];
         answer.asked = request.words;
         answer.command = request.command;
+        answer.wish = request.wish;
+        if (request.wish == RequestKind::OpenSession) answer.command.session = reply.session;
         return answer;
     });
 }

@@ -51,7 +51,8 @@ struct Said {
     // name in the log.
     uint64_t request = 0;
     std::string asked;
-    CommandName command;
+    CommandName command;  // of a session that is opened: its id, in the answer
+    RequestKind wish = RequestKind::Status;
     bool ok = false;
 
     // Of a library, whose messages are only bytes: when it was sent, and in which term its sender

@@ -37,6 +37,24 @@ std::string shortened(const std::string& line) {
     return line.size() <= kLengthMax ? line : line.substr(0, kLengthMax) + "...";
 }
 
+// A line is "WORK: CALL, CALL, ..." (sim/disk/traced_calls.h).
+void note_storage(const Fact& line, StorageWork* work) {
+    constexpr std::size_t kLinesMax = 40;
+    work->lines.push_back(line);
+    if (work->lines.size() > kLinesMax) work->lines.pop_front();
+    const std::string calls = line.what + ",";
+    if (const std::size_t end = calls.find(" (fails),"); end != std::string::npos) {
+        const std::size_t begin = calls.find_last_of(":,", end) + 2;
+        work->failure = line;
+        work->failure->what = phrase("gets an error when it {}{}", calls.substr(begin, end - begin),
+                                     calls.starts_with("opens") ? ", during its start" : "");
+    }
+    if (calls.find("syncs raft.db-wal,") != std::string::npos) ++work->commits_to_wal;
+    if (calls.find("writes raft.db,") == std::string::npos) return;
+    work->checkpoint = line.event;
+    work->commits_to_wal = 0;
+}
+
 }  // namespace
 
 Instant Course::at(uint64_t event) const {
@@ -111,6 +129,7 @@ void Moments::on_start(const Options& options, const Recovered&) {
     committed_[options.id] = LogIndex();
     seen_[options.id].restarts = true;
     course_.election_timeout = options.election_timeout_min;
+    course_.lease_duration = options.lease_duration;
     seen_[options.id].damaged = false;
     end_fault(seen_[options.id].down);
     course_.inputs.on_start(event_, options.id);
@@ -363,6 +382,7 @@ void Moments::note_entry(LogIndex index, const Entry& entry) {
     }
     known.command = {command->session, command->sequence};
     known.client = command->client;
+    known.kind = command->kind;
     known.words = command->kind == SessionCommandKind::Command ? words_of_command(command->body)
                                                                : words_of(command->kind);
 }
@@ -460,7 +480,6 @@ void Moments::note_thread(const TraceEvent& line) {
 }
 
 void Moments::note_sources(const TraceEvent& line) {
-    constexpr std::size_t kStorageLinesMax = 40;
     if (line.topic == TraceTopic::StepFails) {
         step_failed_in_ = event_;
         course_.inputs.ignore_changes_in(event_);
@@ -472,9 +491,8 @@ void Moments::note_sources(const TraceEvent& line) {
                               phrase("delivers from server {}: {}", line.peer, line.words), event_};
     }
     if (line.topic != TraceTopic::Storage) return;
-    std::deque<Fact>& work = course_.storage_work[line.server];
-    work.push_back({phrase("server {}", line.server), line.words, event_});
-    if (work.size() > kStorageLinesMax) work.pop_front();
+    note_storage({phrase("server {}", line.server), line.words, event_},
+                 &course_.storage_work[line.server]);
 }
 
 void Moments::on_event(const TraceEvent& event) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/server/session_command.h"
 #include "sim/explain/inputs.h"
 #include "sim/explain/links.h"
 #include "sim/explain/messages.h"
@@ -59,6 +60,7 @@ struct KnownEntry {
     ClientId client;  // zero: not a client's command
     CommandName command;
     uint64_t digest = 0;  // of those of a library
+    SessionCommandKind kind = SessionCommandKind::Command;
 };
 
 // A write that a server has begun, and that is not on its disk.
@@ -94,6 +96,14 @@ struct MachineStep {
     bool loads = false;  // a snapshot up to there; otherwise it applies that entry
 };
 
+// What a production storage has done with its files.
+struct StorageWork {
+    std::deque<Fact> lines;       // the last ones
+    std::optional<Fact> failure;  // the last line with a call that has failed, and only that call
+    uint64_t checkpoint = 0;      // the event of the last one of SQLite; zero: none
+    uint64_t commits_to_wal = 0;  // since then
+};
+
 // The course of a run.
 struct Course {
     Instant at(uint64_t event) const;  // of the last event, if this one is later
@@ -115,10 +125,11 @@ struct Course {
     // By sender and receiver: the events in which a message between servers was lost.
     std::map<std::pair<ServerId, ServerId>, std::vector<uint64_t>> losses;
     Duration election_timeout;  // the shortest one
+    Duration lease_duration;
     std::vector<TraceEvent> faults_and_steps;
-    std::map<ServerId, std::deque<Fact>> storage_work;  // the last lines
-    Fact last_reply;                                    // that has reached a client
-    std::map<ServerId, Fact> last_logged;               // by servers of a library
+    std::map<ServerId, StorageWork> storage_work;
+    Fact last_reply;                       // that has reached a client
+    std::map<ServerId, Fact> last_logged;  // by servers of a library
     // By server, since it started: those that last, and the last ones in which others have run.
     std::map<ServerId, std::vector<Interruption>> interruptions;
     // For each server and place: the last one, and the last one that has outlasted a role.

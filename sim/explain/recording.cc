@@ -2,6 +2,7 @@
 #include "sim/explain/recording.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "core/quorum/configuration.h"
 #include "sim/network/message_digest.h"
@@ -62,6 +63,15 @@ uint32_t first_mark_since(const Recording& run, uint64_t event) {
     return static_cast<uint32_t>(mark - run.marks.begin());
 }
 
+// Zero if the log of the server has no such entry after this event.
+Term term_after(const Recording& run, ServerId server, uint64_t event, LogIndex index) {
+    const auto states = run.states.find(server);
+    if (states == run.states.end()) return Term();
+    const auto next = std::ranges::lower_bound(states->second, first_mark_since(run, event + 1), {},
+                                               &Recording::State::mark);
+    return next == states->second.begin() ? Term() : std::prev(next)->term_at(index);
+}
+
 }  // namespace
 
 Term Recording::State::term_at(LogIndex index) const {
@@ -79,6 +89,33 @@ std::optional<uint32_t> Recording::find(uint64_t event, ServerId server) const {
     while (mark != marks.end() && mark->event == event && mark->server != server) ++mark;
     if (mark == marks.end() || mark->event != event) return std::nullopt;
     return static_cast<uint32_t>(mark - marks.begin());
+}
+
+// Its message is known only if no other one is under way on that link.
+void Recording::add_deadly_event(const Finding& found, const std::vector<Fact>& story) {
+    const auto is_late = [&](const Fact& fact) { return fact.event > last_event; };
+    Mark mark{.event = last_event + 1, .kind = MarkKind::Check, .words = "", .cause = {}};
+    if (!found.subject.servers.empty()) mark.server = found.subject.servers.front();
+    ServerId peer;
+    for (const Fact& fact : std::ranges::any_of(story, is_late) ? story : found.facts) {
+        if (!is_late(fact)) continue;
+        mark.words += (mark.words.empty() ? "" : "\n") + fact.what;
+        if (!fact.subject.servers.empty()) mark.server = fact.subject.servers.front();
+        if (fact.subject.servers.size() > 1 && !peer) peer = fact.subject.servers[1];
+    }
+    if (marks.empty() || (mark.words.empty() && found.event <= last_event)) return;
+    mark.at = marks.back().at;
+    finding = static_cast<uint32_t>(marks.size());
+    const auto may_be_it = [&](const Flight& flight) {
+        return flight.from == peer && flight.to == mark.server && !flight.came && !flight.lost;
+    };
+    if (std::ranges::count_if(flights, may_be_it) == 1) {
+        Flight& flight = *std::ranges::find_if(flights, may_be_it);
+        flight.came = finding;
+        mark.cause = flight.left;
+        mark.kind = MarkKind::Delivery;
+    }
+    marks.push_back(std::move(mark));
 }
 
 void Recorder::mark_step(uint64_t event, ServerId server, const std::string& words) {
@@ -100,23 +137,46 @@ void Recorder::mark_finding(uint64_t event, ServerId server, const std::string& 
     recording_.finding = static_cast<uint32_t>(marks.size() - 1);
 }
 
-Recording Recorder::take() {
-    std::map<std::pair<SessionId, uint64_t>, uint64_t> told;
+// The id of a session is the index of the entry that opens it. Logs may differ there, so the server
+// that answers must have had this entry.
+void Recorder::take_entries() {
+    using Wish = std::tuple<ClientId, SessionCommandKind, SessionId, uint64_t>;
+    std::multimap<Wish, const Said*> answers;
     for (const Said& said : all().messages.all()) {
-        if (said.kind == Said::Kind::Answer && said.ok) {
-            told.try_emplace({said.command.session, said.command.sequence}, said.first);
-        }
+        if (said.kind != Said::Kind::Answer || !said.ok) continue;
+        const auto kind = said.wish == RequestKind::OpenSession    ? SessionCommandKind::Open
+                          : said.wish == RequestKind::CloseSession ? SessionCommandKind::Close
+                                                                   : SessionCommandKind::Command;
+        const uint64_t sequence = kind == SessionCommandKind::Command ? said.command.sequence : 0;
+        answers.emplace(Wish{said.to.client, kind, said.command.session, sequence}, &said);
     }
     for (const auto& [place, entry] : all().entries) {
         if (entry.event < from_ || entry.words.empty()) continue;
-        const auto ok = entry.command.sequence == 0
-                            ? told.end()
-                            : told.find({entry.command.session, entry.command.sequence});
-        recording_.entries.push_back({.index = place.first,
-                                      .term = place.second,
-                                      .words = entry.words,
-                                      .client = entry.client,
-                                      .told = ok == told.end() ? 0 : ok->second});
+        const auto [index, term] = place;
+        const bool opens = entry.kind == SessionCommandKind::Open;
+        const bool is_awaited = entry.kind != SessionCommandKind::KeepAlive &&
+                                entry.kind != SessionCommandKind::SetLimits;
+        Recording::Entry& out = recording_.entries.emplace_back(Recording::Entry{
+            index, term, entry.words, is_awaited ? entry.client : ClientId(), entry.command});
+        const SessionId session = opens ? SessionId(index.value()) : entry.command.session;
+        auto [each, end] =
+            answers.equal_range({entry.client, entry.kind, session, entry.command.sequence});
+        for (; out.client && each != end && out.told == 0; ++each) {
+            const Said& ok = *each->second;
+            const Term had = term_after(recording_, ok.from.server, ok.first, index);
+            if (!opens || !had || had == term) out.told = ok.first;
+        }
+    }
+}
+
+Recording Recorder::take() {
+    take_entries();
+    recording_.last_event = event_;
+    uint64_t next = 1;
+    for (uint32_t mark = 0; mark < recording_.marks.size() && next < from_; ++mark) {
+        const uint64_t event = recording_.marks[mark].event;
+        if (event > next) recording_.gaps.push_back({mark, next, event - 1});
+        next = event + 1;
     }
     std::stable_sort(
         recording_.flights.begin(), recording_.flights.end(),
@@ -249,7 +309,20 @@ void Recorder::on_library_step(const LibraryStep& now) {
                            .members = Configuration::of_voters(now.voters).to_string()});
 }
 
+void Recorder::note_chosen(const Recording::State& state) {
+    std::vector<Recording::Chosen>& chosen = recording_.chosen;
+    for (std::size_t i = 0; i < state.log.size(); ++i) {
+        const LogIndex known = chosen.empty() ? LogIndex() : chosen.back().last;
+        const LogIndex end =
+            i + 1 < state.log.size() ? state.log[i + 1].first.previous() : state.last;
+        const LogIndex first = std::max(state.log[i].first, known.next());
+        const LogIndex last = std::min(end, state.commit);
+        if (first <= last) chosen.push_back({first, last, state.log[i].term, event_});
+    }
+}
+
 void Recorder::set_state(ServerId server, Recording::State state) {
+    note_chosen(state);
     // In an event that is not kept, the state changes before the next mark.
     const auto next = static_cast<uint32_t>(recording_.marks.size());
     state.mark = place(server).value_or(next);

@@ -70,8 +70,22 @@ struct Recording {
         LogIndex index;
         Term term;
         std::string words;  // "put k1 2.1"
-        ClientId client;    // zero: not a client's command
-        uint64_t told = 0;  // event in which the client's request was answered with ok; zero: never
+        ClientId client;    // zero: no client waits for just this entry
+        CommandName command = {};
+        uint64_t told = 0;  // event in which a server has answered ok; zero: none has so far
+    };
+    // Entries of one term, and the event in which a server has first committed something there.
+    struct Chosen {
+        LogIndex first;
+        LogIndex last;
+        Term term;
+        uint64_t event = 0;
+    };
+    // Events that are not kept.
+    struct Gap {
+        uint32_t mark = 0;  // the one after them
+        uint64_t first = 0;
+        uint64_t last = 0;
     };
 
     std::vector<Mark> marks;  // in the order of time
@@ -80,11 +94,17 @@ struct Recording {
     // By the first mark at or after the change. All links are open at the start.
     std::map<uint32_t, LinkStates> links;
     std::vector<Entry> entries;  // those that were written in the recorded time
+    std::vector<Chosen> chosen;  // by index
+    std::vector<Gap> gaps;
+    uint64_t last_event = UINT64_MAX;
 
     std::optional<uint32_t> finding;  // the mark that Recorder::mark_finding has added
 
     // Nothing if the recording has no such mark.
     std::optional<uint32_t> find(uint64_t event, ServerId server) const;
+    // The process has died in the event after the last one, so only the finding or its story has
+    // lines of it. This gives that event a mark, which becomes that of the finding.
+    void add_deadly_event(const Finding& found, const std::vector<Fact>& story);
 };
 
 class Recorder : public Moments {
@@ -122,6 +142,8 @@ class Recorder : public Moments {
     Recording::Mark* here(ServerId server);
     std::optional<uint32_t> place(ServerId server);
     void set_state(ServerId server, Recording::State state);
+    void note_chosen(const Recording::State& state);
+    void take_entries();
     void depart(Recording::Flight flight);
     void arrive(ServerId server, ServerId from, uint64_t digest);
     void lose(const Link& link);

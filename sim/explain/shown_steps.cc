@@ -48,6 +48,8 @@ void add_step(const Recording& recording, const StoryStep& step, std::vector<Sho
     }
     out->push_back(
         {step.fact.who, step.fact.what, step.wrong, mark, std::move(marks), step.is_needed});
+    if (step.fact.who == phrase("server {}", main.server))
+        out->back().pin = recording.find(main.event, main.server).value_or(mark);
 }
 
 }  // namespace
@@ -78,7 +80,8 @@ std::vector<ShownStep> shown_steps(const Recording& recording, const std::vector
     if (finding == nullptr) return steps;
     const StoryStep last = step_of(*finding);
     if (const std::optional<uint32_t> mark = recording.finding) {
-        steps.push_back({last.fact.who, last.fact.what, "", *mark, {*mark}});
+        steps.push_back({last.fact.who, last.fact.what, "", *mark, {}});
+        add_with_causes(recording, *mark, &steps.back().marks);
     } else {
         add_step(recording, last, &steps);
     }

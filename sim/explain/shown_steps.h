@@ -19,6 +19,7 @@ struct ShownStep {
     // All its events, and those in which their messages were sent.
     std::set<uint32_t> marks;
     bool is_needed = false;
+    uint32_t pin = mark;  // at the server that the step is about, if that is a single one
 };
 
 // The steps of the story, except those before the recording began. With a finding, one more step is

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/base/text.h"
 #include "sim/explain/teller.h"
 #include "sim/observe/findings.h"
 
@@ -83,8 +84,10 @@ bool tell_storage(Teller& teller) {
     const ServerId server = teller.subject().servers.front();
     const auto work = teller.course().storage_work.find(server);
     if (work == teller.course().storage_work.end()) return false;
-    std::size_t left = work->second.size();
-    for (const Fact& line : work->second) {
+    std::size_t left = work->second.lines.size();
+    if (const std::optional<Fact>& failure = work->second.failure)
+        teller.choose(Teller::Wrong, *failure, {failure->event, server});
+    for (const Fact& line : work->second.lines) {
         // Of the earlier ones, those that a later mistake most often goes back to.
         const auto says = [&](const char* word) {
             return line.what.find(word) != std::string::npos;
@@ -95,6 +98,70 @@ bool tell_storage(Teller& teller) {
         }
     }
     return true;
+}
+
+void tell_checkpoints(Teller& teller) {
+    for (const auto& [server, work] : teller.course().storage_work) {
+        if (!teller.names(server) || work.commits_to_wal == 0) continue;
+        if (work.checkpoint > 0)
+            teller.add(Teller::Wrong, {work.checkpoint, server}, "makes its last checkpoint");
+        const Fact& last = work.lines.back();
+        teller.choose(Teller::Cause, last, {last.event, server});
+        teller.add(Teller::Wrong, {last.event, server},
+                   phrase("has made {} to SQLite's log without a checkpoint",
+                          counted(work.commits_to_wal, "commit", "commits")));
+    }
+}
+
+void tell_silent_voters(Teller& teller) {
+    const Course& course = teller.course();
+    if (teller.subject().servers.empty()) return;
+    const ServerId server = teller.subject().servers.front();
+    const auto state = course.inputs.states().find(server);
+    if (state == course.inputs.states().end()) return;
+    const Configuration& members = state->second.members;
+    std::map<ServerId, uint64_t> heard;
+    for (const Said& said : course.messages.all()) {
+        if (said.to.server == server)
+            heard[said.from.server] = std::max(heard[said.from.server], said.last_came);
+    }
+    std::vector<uint32_t> silent;
+    for (const ServerId id : members.all()) {
+        const bool votes = members.is_voter(id) || std::ranges::count(members.outgoing(), id) > 0;
+        if (votes && id != server &&
+            course.at(teller.end()) - course.at(heard[id]) >= course.election_timeout)
+            silent.push_back(id.value());
+    }
+    const std::string who =
+        silent.empty() ? "every voter"
+                       : fmt::format("nothing from voter{} {}", silent.size() == 1 ? "" : "s",
+                                     fmt::join(silent, ", "));
+    teller.add(Teller::Wrong, {teller.end(), server},
+               phrase("has the {}configuration {}, and has heard {} in the last {}",
+                      members.joint() ? "joint " : "", members.to_string(), who,
+                      rounded(course.election_timeout)));
+}
+
+// See core/raft/lease.cc.
+void tell_wait_for_lease(Teller& teller) {
+    const Course& course = teller.course();
+    if (course.lease_duration == Duration() || teller.subject().servers.empty()) return;
+    const ServerId server = teller.subject().servers.front();
+    const auto state = course.inputs.states().find(server);
+    if (state == course.inputs.states().end() || state->second.role != Role::Leader) return;
+    const Teller::Found won =
+        teller.find(Moment::Kind::Leads, [&](const Moment& m) { return m.server == server; });
+    if (won.empty()) return;
+    const uint64_t election = won.back()->event;
+    const auto is_own = [&](const Moment& m) { return m.server == server && m.event > election; };
+    const auto is_older = [&](const Moment& m) { return m.term < won.back()->term; };
+    if (!teller.find(Moment::Kind::Commits, is_own).empty() ||
+        teller.find(Moment::Kind::Appends, is_older).empty())
+        return;
+    teller.add(Teller::Wrong, {election, server},
+               phrase("must wait until the lease of an earlier leader has ended (lease_duration "
+                      "{}); commits nothing in the next {}",
+                      rounded(course.lease_duration), course.time_between(election, teller.end())));
 }
 
 }  // namespace wavetank

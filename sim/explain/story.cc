@@ -14,6 +14,9 @@ namespace {
 using Kind = Moment::Kind;
 using Found = Teller::Found;
 
+// See Finding::site.
+constexpr std::string_view kStorageDefectSite = "judge/on_storage_defect";
+
 // The votes of a term matter only to its candidates.
 void tell_own_campaign(Teller& teller) {
     const Subject& subject = teller.subject();
@@ -60,8 +63,10 @@ bool blames_application(std::string_view oracle) {
 // Returns true if the finding is about a storage, and its story needs nothing but the faults.
 bool tell_only_storage(Teller& teller, const Finding& finding) {
     if (finding.oracle == kRecovery) return tell_storage(teller);
-    if (finding.oracle != kStorageGrowth) return false;
+    const bool is_of_storage = finding.oracle == kBounds && finding.site == kStorageDefectSite;
+    if (finding.oracle != kStorageGrowth && !is_of_storage) return false;
     tell_freeing_writes(teller);
+    tell_checkpoints(teller);
     return true;
 }
 
@@ -71,6 +76,8 @@ void tell_origins(Teller& teller, std::string_view oracle) {
     if (oracle == kRequests || oracle == kStateMachineSafety) tell_machine_steps(teller);
     if (oracle == kDurableQuorum || oracle == kStateMachineSafety) tell_claim_of_entry(teller);
     if (oracle == kLinearizabilityRule) tell_repeated_command(teller);
+    if (oracle == kQuorumCheck) tell_silent_voters(teller);
+    if (oracle == kLeaderWork) tell_wait_for_lease(teller);
     if (oracle != kBackupTruth) return;
     for (const TraceEvent& line : teller.course().faults_and_steps) {
         if (line.number != teller.end() || line.fault != FaultKind::Request) continue;
@@ -183,9 +190,10 @@ void tell_usual_story(Teller& teller, const Finding& finding) {
     if (waits) tell_faults_in_force(teller);
     if (waits) tell_what_is_stuck(teller, oracle != kTimelineRule);
     if (is_stuck || dies || topic == RuleTopic::Members) tell_administration(teller, is_stuck);
+    const bool guesses_faults = !finding.proved.others_are_needless;
+    if (is_stuck && guesses_faults) tell_faults_before_recovery(teller);
     if (is_stuck) return;
     tell_held_goroutines(teller);
-    const bool guesses_faults = !finding.proved.others_are_needless;
     Suspects suspects = suspects_for(teller, oracle, old_messages);
     if (guesses_faults) tell_faults(teller, suspects);
     if (guesses_faults && kind == RuleKind::Safety) tell_lost_data(teller);
@@ -227,6 +235,10 @@ std::vector<StoryStep> steps_of(const Course& course, const Finding* finding, bo
     } else {
         if (!tell_special_story(teller, *finding, of_application))
             tell_usual_story(teller, *finding);
+        if (!finding->proved.others_are_needless || !finding->proved.needed.empty()) {
+            tell_disk_errors(teller, finding->subject.servers.empty() ||
+                                         kind_of(finding->oracle) == RuleKind::Liveness);
+        }
         tell_needed_faults(teller, finding->proved);
     }
     return teller.steps();

@@ -91,7 +91,7 @@ void tell_exchange(Teller& teller, const std::vector<Repeats>& all, ServerId one
             return Link(said.from.server, said.to.server) == link;
         };
         const Said* last =
-            told == 0 && link.first == one && other ? teller.last_sent(is_here) : nullptr;
+            told == 0 && link.first == one && one && other ? teller.last_sent(is_here) : nullptr;
         if (last != nullptr) teller.choose_sent(Teller::Main, *last);
     }
     const std::set<std::string> rare = rare_kinds(teller.course());

@@ -56,6 +56,8 @@ std::string words_of_age(const Course& course, const Said& said) {
 std::string servers_of(const Teller::Found& moments) {
     std::set<uint32_t> ids;
     for (const Moment* moment : moments) ids.insert(moment->server.value());
+    if (ids.size() > 5 && *ids.rbegin() - *ids.begin() + 1 == ids.size())
+        return fmt::format("servers {} to {}", *ids.begin(), *ids.rbegin());
     return fmt::format("server{} {}", ids.size() == 1 ? "" : "s", fmt::join(ids, ", "));
 }
 

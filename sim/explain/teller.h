@@ -117,6 +117,12 @@ void tell_repeated_command(Teller& teller);
 void tell_client(Teller& teller);
 // The files, commits and syncs of the finding's server. False if it has no files.
 bool tell_storage(Teller& teller);
+// The last checkpoint of SQLite at the finding's server, and the commits since.
+void tell_checkpoints(Teller& teller);
+// The configuration of the finding's server, and the voters that it does not hear.
+void tell_silent_voters(Teller& teller);
+// That the finding's server is a new leader which must wait for a lease, and has committed nothing.
+void tell_wait_for_lease(Teller& teller);
 
 // The first step that the states prove wrong, if there is one, and what led to it.
 void tell_wrong_step(Teller& teller, std::string_view oracle);
@@ -131,6 +137,11 @@ struct Suspects {
 // The last ones that have touched a server of the story.
 void tell_faults(Teller& teller, const Suspects& suspects);
 void tell_faults_in_force(Teller& teller);
+// The last faults that have lasted until the recovery.
+void tell_faults_before_recovery(Teller& teller);
+// The last error that a server of a library or an executable has got from its disk. Only of the
+// story's servers, unless the whole cluster `is_concerned`.
+void tell_disk_errors(Teller& teller, bool is_concerned);
 // Lost data may do its harm long after the crash.
 void tell_lost_data(Teller& teller);
 // Marks the steps of these faults, and adds those that are missing.

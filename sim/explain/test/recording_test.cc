@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "sim/explain/log_facts.h"
 #include "sim/explain/shown_steps.h"
 #include "sim/run/simulation.h"
 
@@ -33,6 +34,34 @@ TEST(Recording, KnowsWhereEachMessageWasSent) {
         EXPECT_LT(run.marks[*mark.cause].event, mark.event);
     }
     EXPECT_GT(arrived, 100U);
+}
+
+TEST(Recording, KnowsTheAnswerThatOpensASession) {
+    int opened = 0;
+    for (const Recording::Entry& entry : record().entries) {
+        if (entry.words != "opens a session" || entry.index > LogIndex(20)) continue;
+        EXPECT_GT(entry.told, 0U) << entry.index.value();
+        ++opened;
+    }
+    EXPECT_GT(opened, 0);
+}
+
+TEST(Recording, NamesTheEventsThatItLeavesOut) {
+    EXPECT_TRUE(record().gaps.empty());
+    const Recording run = record(Recorder(500));
+    ASSERT_EQ(run.gaps.size(), 1U);
+    EXPECT_EQ(run.gaps[0].last + 1, run.marks[0].event);
+    for (const LogChange& change : log_changes(run)) EXPECT_GT(change.mark, 0U);
+}
+
+TEST(Recording, AnEntryIsAppendedOnceAndThenCommitted) {
+    std::vector<LogChange::Kind> life;
+    for (const LogChange& change : log_changes(record())) {
+        if (change.first <= LogIndex(5) && LogIndex(5) <= change.last) life.push_back(change.kind);
+    }
+    EXPECT_EQ(life.at(0), LogChange::Kind::Appends);
+    EXPECT_EQ(std::ranges::count(life, LogChange::Kind::Appends), 1);
+    EXPECT_EQ(life.back(), LogChange::Kind::Commits);
 }
 
 TEST(Recording, HasTheStatesOfAServerThatCrashes) {

@@ -547,6 +547,74 @@ TEST(Story, IsShortAndInOrder) {
     EXPECT_TRUE(story_of(setup_with_a_crash(), 1, finding).empty());
 }
 
+std::string told(const Course& course, std::string_view rule, const std::string& site = "") {
+    const Finding finding{
+        .oracle = std::string(rule), .event = 99, .subject = {{ServerId(1)}}, .site = site};
+    return told(rows_of(steps_of(course, &finding)));
+}
+
+TEST(Story, KeepsAFailedReadAndTheLastCheckpointAmongManyCommits) {
+    Moments moments;
+    for (uint64_t event = 1; event <= 60; ++event) {
+        moments.on_event(event, Instant());
+        const char* words = event == 1 ? "opens its storage: reads raft.db-wal (fails)"
+                            : event == 2
+                                ? "stores [entry 1]: writes raft.db, syncs raft.db"
+                                : "stores [entry 2]: writes raft.db-wal, syncs raft.db-wal";
+        moments.on_event({.server = ServerId(1), .words = words, .topic = TraceTopic::Storage});
+    }
+    EXPECT_THAT(told(moments.all(), kRecovery),
+                ContainsRegex("error when it reads raft.db-wal, during its start"));
+    EXPECT_THAT(told(moments.all(), kBounds, "judge/on_storage_defect"),
+                ContainsRegex("last checkpoint.*58 commits"));
+}
+
+TEST(Story, NamesTheDiskErrorOfALibraryForAnyRule) {
+    Moments moments;
+    moments.on_event(1, Instant());
+    moments.on_library_disk_error(ServerId(1), DiskError::Sync);
+    for (const std::string_view rule : {kLivenessRule, kSessionRules, kLeaderWork, kRecovery})
+        EXPECT_THAT(told(moments.all(), rule), ContainsRegex("cannot sync")) << rule;
+}
+
+// Server 1 has just been elected, and hears only server 2.
+Course course_of_new_leader() {
+    Course course{.times = std::vector(100, Instant() + seconds(1))};
+    course.times[0] = Instant();
+    course.election_timeout = milliseconds(150);
+    course.moments = {
+        {.kind = Moment::Kind::Appends, .event = 5, .term = Term(1)},
+        {.kind = Moment::Kind::Leads, .event = 9, .server = ServerId(1), .term = Term(2)}};
+    const Configuration members(
+        {.voters = {ServerId(1), ServerId(2)}, .outgoing = {ServerId(1), ServerId(3)}});
+    const Log log;
+    const Input input;
+    const Output output;
+    Observation now;
+    now.server = ServerId(1);
+    now.role = Role::Leader;
+    now.log = &log;
+    now.input = &input;
+    now.output = &output;
+    now.configuration = &members;
+    course.inputs.on_step(9, now);
+    course.messages.on_send(10, Instant(), {ServerId(2), ServerId(1)});
+    course.messages.on_arrival(11, Instant(), {ServerId(2), ServerId(1)});
+    return course;
+}
+
+TEST(Story, NamesAJointConfigurationAndItsSilentVoters) {
+    EXPECT_THAT(told(course_of_new_leader(), kQuorumCheck),
+                ContainsRegex("joint configuration .* nothing from voter 3 "));
+}
+
+TEST(Story, NamesTheWaitForAnOldLease) {
+    Course course = course_of_new_leader();
+    EXPECT_THAT(told(course, kLeaderWork), Not(ContainsRegex("lease")));
+    course.lease_duration = milliseconds(100);
+    EXPECT_THAT(told(course, kLeaderWork), ContainsRegex("lease of an earlier leader"));
+}
+
 TEST(Story, FollowsAValueToItsOrigin) {
     Moments moments;
     Write write;

@@ -36,6 +36,9 @@ tell run 1 'liveness { caught_up_within: "1ms" } duration: "2s" options { entrie
     step { crash { target { servers: 3 } } }'
 says 'sends server 3: ' && says 'server 3 is follower'
 
+tell run 1 'duration: "1s" liveness { leader_within: "20ms" } step { at: "500ms" crash { target { all: true } } }'
+says 'crash; down for'
+
 # Random faults are tried one by one, also beside steps that wait.
 tell explain 0 'duration: "1s" nemesis { crash_leader: 1 clock_drift: 3 interval { constant: "200ms" } }
     step { when { operations_ok: 5 } backup { may_fail: true } }
