@@ -15,6 +15,7 @@
 #include "reports/recorded_session.h"
 #include "reports/reproduction.h"
 #include "reports/steps.h"
+#include "sim/explain/log_facts.h"
 #include "sim/explain/shown_steps.h"
 #include "sim/record/oracles.h"
 
@@ -59,56 +60,6 @@ std::pair<std::string, std::string> headline_and_note(const Finding& finding) {
     return {line.substr(0, open), sentence(line.substr(open + 2, line.size() - open - 3))};
 }
 
-// Where logs differ: the entries `first` to `last` of the server that the finding names, and the
-// term that others have there. That is the term that was committed, if one was.
-struct Dispute {
-    ServerId server;
-    LogIndex index;  // the entry that the story follows
-    LogIndex first;
-    LogIndex last;
-    Term own;     // zero: the finding is not about entries, or all logs agree
-    Term chosen;  // then the term that the finding is about
-};
-
-Term other_term(const Recording& recording, ServerId server, LogIndex index, Term own) {
-    Term found;
-    bool committed = false;
-    for (const auto& [other, states] : recording.states) {
-        if (other == server || states.empty()) continue;
-        const Term term = states.back().term_at(index);
-        const bool sure = states.back().commit >= index;
-        if (!term || term == own || sure < committed) continue;
-        found = sure > committed ? term : std::max(found, term);
-        committed = sure;
-    }
-    return found;
-}
-
-Dispute dispute_of(const Recording& recording, const Finding& finding) {
-    const Subject& subject = finding.subject;
-    Dispute dispute;
-    if (!subject.servers.empty()) dispute.server = subject.servers.front();
-    if (!subject.terms.empty()) dispute.chosen = subject.terms.front();
-    const auto index = std::max_element(subject.indexes.begin(), subject.indexes.end());
-    if (index == subject.indexes.end()) return dispute;
-    dispute.index = dispute.first = dispute.last = *index;
-    const auto states = recording.states.find(dispute.server);
-    if (states == recording.states.end()) return dispute;
-    const State& state = states->second.back();
-    const Term own = state.term_at(*index);
-    const Term other = own ? other_term(recording, dispute.server, *index, own) : Term();
-    if (!other) return dispute;
-    dispute.own = own;
-    dispute.chosen = other;
-    const auto differs = [&](LogIndex at) {
-        return state.term_at(at) == own &&
-               other_term(recording, dispute.server, at, own) == dispute.chosen;
-    };
-    while (differs(dispute.first.previous())) dispute.first = dispute.first.previous();
-    while (differs(dispute.last.next())) dispute.last = dispute.last.next();
-    return dispute;
-}
-
 json steps_json(const std::vector<ShownStep>& steps) {
     return column(steps, [](const ShownStep& step) {
         return json{{"title", sentence(step.title)},
@@ -116,6 +67,7 @@ json steps_json(const std::vector<ShownStep>& steps) {
                     {"wrong", printable(step.wrong)},
                     {"tag", step.is_needed ? "Needed" : ""},
                     {"mark", step.mark},
+                    {"pin", step.pin},
                     {"marks", step.marks}};
     });
 }
@@ -240,18 +192,105 @@ void shorten_to_step(const FailedTimeline& timeline, ShownStep* last) {
     last->text = "fails: " + timeline.fact;
 }
 
-json finding_json(const Recording& recording, const Finding& finding) {
+json changes_json(const std::vector<LogChange>& changes) {
+    return {
+        {"mark", differences(changes, [](const LogChange& c) { return c.mark; })},
+        {"server", column(changes, [](const LogChange& c) { return c.server.value(); })},
+        {"kind", column(changes, [](const LogChange& c) { return static_cast<int>(c.kind); })},
+        {"first", differences(changes, [](const LogChange& c) { return c.first.value(); })},
+        {"last", differences(changes, [](const LogChange& c) { return c.last.value(); })},
+        {"term", column(changes, [](const LogChange& c) { return c.term.value(); })},
+    };
+}
+
+// For each LogChange::Kind.
+json words_of_changes(const Finding* finding) {
+    const bool may_differ = finding != nullptr && finding->oracle == kLogMatching;
+    return {"starts with it in its log",
+            "appends it as the leader",
+            may_differ ? "has an entry of this index and term" : "gets it",
+            "has it in a snapshot now",
+            "loses or removes it",
+            "replaces it by another entry",
+            "commits it"};
+}
+
+// The first entry that a step of the story overwrites; zero if there is none.
+uint64_t first_overwritten(const std::vector<LogChange>& changes,
+                           const std::vector<ShownStep>& steps) {
+    for (const LogChange& change : changes) {
+        const auto has_it = [&](const ShownStep& step) { return step.marks.contains(change.mark); };
+        if (change.kind == LogChange::Kind::Replaces && std::ranges::any_of(steps, has_it))
+            return change.first.value();
+    }
+    return 0;
+}
+
+json entry_json(const Recording::Entry& e) {
+    return {e.index.value(), e.term.value(), printable(e.words), e.client.value(), e.told};
+}
+
+// The message that has arrived in the event that broke the rule; -1 if there is none.
+int64_t blamed_message(const Recording& recording, const Finding& finding, uint32_t mark) {
+    if (mark >= recording.marks.size()) return -1;
+    const uint64_t event = recording.marks[mark].event;
+    const bool has_decided =
+        event > recording.last_event || (event == finding.event && !ends_process(finding.oracle) &&
+                                         kind_of(finding.oracle) != RuleKind::Liveness);
+    const auto found = std::ranges::find(recording.flights, mark, &Recording::Flight::came);
+    return has_decided && found != recording.flights.end() ? found - recording.flights.begin() : -1;
+}
+
+// A run that has passed alone is judged with what its scenario has asked for.
+std::pair<Verdict, std::string> verdict_and_reason(const Session& session,
+                                                   const RunRecord& record) {
+    if (record.verdict() != Verdict::Pass || run_count(session) != 1) return {record.verdict(), ""};
+    const Judgement judgement = judgement_of(session);
+    for (const Requirement& row : judgement.requirements) {
+        if (verdict_of(row.state) != Verdict::Pass)
+            return {judgement.verdict, sentence(row.message)};
+    }
+    return {judgement.verdict, ""};
+}
+
+std::vector<ShownStep> steps_of_page(const RunRecord& record, const Recording& recording,
+                                     const std::vector<StoryStep>& steps) {
+    const Finding* finding = main_finding(record);
+    std::vector<ShownStep> shown = shown_steps(recording, steps, finding);
+    if (finding == nullptr || shown.empty()) return shown;
+    // A message has its own subject, so it does not continue a title such as "Server 3".
+    if (finding->message.starts_with(shown.back().text) ||
+        recording.marks[shown.back().mark].event > finding->event) {
+        shown.back().title = "finding";
+        shown.back().pin = shown.back().mark;
+        shown.back().text = headline_and_note(*finding).first;
+    }
+    if (const FailedTimeline* timeline = failed_timeline(record))
+        shorten_to_step(*timeline, &shown.back());
+    return shown;
+}
+
+json finding_json(const Recording& recording, const Finding& finding, uint32_t mark) {
     const Dispute dispute = dispute_of(recording, finding);
     json facts = json::array();
     for (const Fact& fact : finding.facts) {
         facts.push_back({sentence(fact.who), printable(fact.what), fact.event});
     }
     const auto [headline, note] = headline_and_note(finding);
+    std::string rule = words_of_rule(finding.oracle, finding.verdict());
+    if (rule.starts_with(finding.oracle + ": ")) rule.erase(0, finding.oracle.size() + 2);
+    const auto commit = [](const Recording::Chosen& c) {
+        return json{c.first.value(), c.last.value(), c.term.value(), c.event};
+    };
     return {{"oracle", finding.oracle},
             {"headline", headline},
             {"note", note},
             {"message", printable(finding.message)},
-            {"rule", words_of_rule(finding.oracle, finding.verdict())},
+            {"rule", rule},
+            {"blamed", blamed_message(recording, finding, mark)},
+            {"commits", column(dispute.commits, commit)},
+            {"commands", column(dispute.commands, entry_json)},
+            {"lost", dispute.lost},
             {"facts", facts},
             {"server", dispute.server.value()},
             {"index", dispute.index.value()},
@@ -263,19 +302,18 @@ json finding_json(const Recording& recording, const Finding& finding) {
 
 }  // namespace
 
-std::string data_of_page(const Session& session, const RunEntry& entry, const Recording& recording,
+std::string data_of_page(const Session& session, const RunEntry& entry, const Recording& recorded,
                          const std::vector<StoryStep>& steps,
                          const std::vector<Operation>& history) {
     const RunRecord& record = entry.record;
     const Finding* finding = main_finding(record);
-    std::vector<ShownStep> shown = shown_steps(recording, steps, finding);
-    // A message has its own subject, so it does not continue a title such as "Server 3".
-    if (finding != nullptr && !shown.empty() && finding->message.starts_with(shown.back().text)) {
-        shown.back().title = "finding";
-        shown.back().text = headline_and_note(*finding).first;
-    }
+    Recording recording = recorded;
+    if (finding != nullptr) recording.add_deadly_event(*finding, record.story);
+    const std::vector<ShownStep> shown = steps_of_page(record, recording, steps);
+    const uint32_t last_mark = shown.empty() ? UINT32_MAX : shown.back().mark;
+    const std::vector<LogChange> changes = log_changes(recording);
     const FailedTimeline* timeline = failed_timeline(record);
-    if (timeline != nullptr && !shown.empty()) shorten_to_step(*timeline, &shown.back());
+    const auto [verdict, reason] = verdict_and_reason(session, record);
     Table types;
     Table logs;
     Table members;
@@ -283,11 +321,16 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
         {"scenario", printable(record.scenario)},
         {"story", printable(session.story)},
         {"seed", is_recorded(entry) ? "" : std::to_string(record.seed)},
-        {"verdict", name_of(record.verdict())},
-        {"events", record.events},
+        {"verdict", name_of(verdict)},
+        {"reason", reason},
+        {"whole", recording.last_event},
+        {"gaps", column(recording.gaps,
+                        [](const Recording::Gap& g) {
+                            return json{g.mark, g.first, g.last};
+                        })},
         {"replay", replay_command_line(session, entry)},
         {"run", reproduction_command(session, entry)},
-        {"finding", finding == nullptr ? json() : finding_json(recording, *finding)},
+        {"finding", finding == nullptr ? json() : finding_json(recording, *finding, last_mark)},
         {"timeline", timeline == nullptr ? json() : timeline_json(*timeline)},
         {"timed", finding == nullptr || kind_of(finding->oracle) == RuleKind::Liveness ||
                       kind_of(finding->oracle) == RuleKind::Expectation},
@@ -297,11 +340,10 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
         {"operations", operations_json(recording.marks, history)},
         {"messages", messages_json(recording.flights, &types)},
         {"links", links_json(recording)},
-        {"entries", column(recording.entries,
-                           [](const Recording::Entry& e) {
-                               return json{e.index.value(), e.term.value(), printable(e.words),
-                                           e.client.value(), e.told};
-                           })},
+        {"entries", column(recording.entries, entry_json)},
+        {"changes", changes_json(changes)},
+        {"changeWords", words_of_changes(finding)},
+        {"overwritten", finding == nullptr ? first_overwritten(changes, shown) : 0},
     };
     for (const auto& [server, states] : recording.states) {
         data["states"][std::to_string(server.value())] = states_json(states, &logs, &members);

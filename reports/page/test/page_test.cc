@@ -54,6 +54,32 @@ TEST(PageData, SaysWhichEntriesDiffer) {
     EXPECT_EQ(finding["chosen"], 2);
 }
 
+TEST(PageData, TheSideThatHasCommittedFirstIsChosen) {
+    Example example;
+    example.run.chosen = {{LogIndex(1), LogIndex(5), Term(1), 15}};
+    const json finding = example.data()["finding"];
+    EXPECT_EQ(finding["chosen"], 1);
+    EXPECT_EQ(finding["server"], 2);
+    EXPECT_EQ(finding["own"], 2);
+    EXPECT_EQ(finding["commits"], json::array({{1, 5, 1, 15}}));
+}
+
+TEST(PageData, ACrashBlamesOnlyTheMessageOfItsOwnEvent) {
+    Example example;
+    Recording& run = example.run;
+    run.last_event = 20;
+    run.flights = {{.came = 1, .from = ServerId(2), .to = ServerId(1)}};
+    Finding& finding = example.entry.record.findings[0];
+    finding.oracle = "crash";
+    EXPECT_EQ(example.data()["finding"]["blamed"], -1);
+    finding.facts = {{"server 1", "receives", 21, {.servers = {ServerId(1), ServerId(3)}}}};
+    run.flights.push_back({.came = {}, .from = ServerId(3), .to = ServerId(1)});
+    EXPECT_EQ(example.data()["finding"]["blamed"], 1);
+    EXPECT_EQ(example.data()["steps"].back()["mark"], 2);
+    run.flights.push_back(run.flights.back());
+    EXPECT_EQ(example.data()["finding"]["blamed"], -1) << "either one may have arrived";
+}
+
 TEST(PageData, EndsTheStoryWithTheFindingAndItsMessage) {
     const json data = Example().data();
     ASSERT_EQ(data["steps"].size(), 2U) << "an event that is not recorded has no step";

@@ -9,11 +9,10 @@ const kRow = 19, kRowsMax = 4;
 
 interface Operation { text: string; told: boolean; which: Hue }
 
-// By step: in which the leader appended the command.
+// By step: in which the first server had the command.
 function operations(run: Run): Operation[][] {
-  const { first, last, own, chosen } = run.finding, columns = run.data.steps.map(() => [] as Operation[]);
-  for (const [index, term, words, client, told] of run.data.entries) {
-    if (!own || !client || index < first || index > last || (term !== own && term !== chosen)) continue;
+  const columns = run.data.steps.map(() => [] as Operation[]);
+  for (const [index, term, words, client, told] of run.finding.commands) {
     const appended = run.life(index, term)[0]?.mark ?? 0, at = run.data.steps.findIndex((step) => appended <= step.mark);
     columns[Math.max(0, at)].push({ text: `${told ? '✓' : '?'} ${client}: ${words}`, told: told > 0, which: hue(run, term) });
   }
@@ -23,14 +22,6 @@ function operations(run: Run): Operation[][] {
 export function clientsHeight(run: Run): number {
   const rows = Math.min(kRowsMax, Math.max(0, ...operations(run).map((column) => column.length)));
   return rows && Math.max(2, rows) * kRow + 16;
-}
-
-// Commands that were answered, and for which this server has committed something else.
-function lost(run: Run): number {
-  const { first, last, own, chosen, server } = run.finding, state = run.state(server, run.end);
-  const kept = new Set(run.data.entries.flatMap(([, term, words, client]) => (term === own ? [`${client} ${words}`] : [])));
-  return run.data.entries.filter(([index, term, words, client, told]) => term === chosen && told > 0 && index >= first &&
-    index <= Math.min(last, state?.commit ?? 0) && !kept.has(`${client} ${words}`)).length;
 }
 
 export function paintClients(context: Context, scene: Scene): void {
@@ -59,7 +50,7 @@ export function paintClients(context: Context, scene: Scene): void {
     context.fillText(more ? `and ${all.length - row} more` : text, x + 4, y + 8.5);
     context.restore();
   }));
-  const missing = lost(run);
+  const missing = run.finding.lost;
   if (missing) {
     const x = axis.columns[axis.columns.length - 1].left + 8;
     context.font = font(theme, 12, 600);
@@ -80,7 +71,7 @@ export function nameClients(context: Context, scene: Scene): void {
   context.fillText('Clients', 0, top);
   context.font = font(theme, 12);
   context.fillStyle = theme.soft;
-  context.fillText('✓ were told ok', 0, top + 17);
-  context.fillText('? heard nothing', 0, top + 32);
+  context.fillText('✓ answered ok', 0, top + 17);
+  context.fillText('? no ok so far', 0, top + 32);
   context.globalAlpha = 1;
 }

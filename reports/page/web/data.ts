@@ -1,10 +1,14 @@
 // What the program writes into the page (../data.cc), packed with gzip.
 //
+// The page draws these facts and works out none of its own.
 // A mark is what one event did at one server. Marks have numbers from 0, in the order of time.
 // "Differences": each value less the one before it.
 
 // `wrong`: why a correct Raft would not have taken the step. `tag`: "Needed" for such a fault. Both may be empty.
-export interface Step { title: string; text: string; wrong: string; tag: string; mark: number; marks: number[] }
+export interface Step { title: string; text: string; wrong: string; tag: string; mark: number; pin: number; marks: number[] }
+
+// Index, term, words, client (0: none waits for it), and the event in which a server answers ok (0: none so far).
+export type Entry = [number, number, string, number, number];
 
 // The entries `first` to `last` have the term `own` at `server`, and `chosen` at the others.
 // own 0: the finding is not about entries; then `chosen` is the term that it is about.
@@ -12,6 +16,10 @@ export interface Step { title: string; text: string; wrong: string; tag: string;
 export interface Finding {
   oracle: string; headline: string; note: string; message: string; rule: string; facts: [string, string, number][];
   server: number; index: number; first: number; last: number; own: number; chosen: number;
+  blamed: number;  // the message that has arrived in its event; -1: none
+  commits: [number, number, number, number][];  // first index, last index and term, and the event of their first commit
+  commands: Entry[];  // of clients, where the logs differ
+  lost: number;  // those that were acknowledged, although `server` has committed others
 }
 
 // A step of the scenario's file. `number` counts them from 1; `depth` is the number of repeats around it.
@@ -35,7 +43,10 @@ interface States {
 }
 
 export interface Data {
-  scenario: string; story: string; seed: string; verdict: string; events: number;
+  scenario: string; story: string; seed: string; verdict: 'pass' | 'fail' | 'unknown';
+  reason: string;  // why it is no PASS, if there is no finding
+  whole: number;  // the last event that has ended; the process has died in a later one
+  gaps: [number, number, number][];  // the mark that follows, and the first and last event that are left out
   replay: string; run: string;  // commands
   finding: Finding | null;
   timeline: Timeline | null;  // only if a step of the scenario has failed
@@ -52,7 +63,11 @@ export interface Data {
   };
   // Changes in the order of time: mark, sender, receiver (0: the clients), and 0 (open), 1 (cut) or 2 (clogged).
   links: [number, number, number, number][];
-  entries: [number, number, string, number, number][];  // index, term, words, client, event of the ok to the client
+  entries: Entry[];
+  // What has happened to entries, in the order of time. mark, first, last: differences; kind: a place in `changeWords`.
+  changes: { mark: number[]; server: number[]; kind: number[]; first: number[]; last: number[]; term: number[] };
+  changeWords: string[];
+  overwritten: number;  // in a run without a finding, the first such entry of the story; 0: none
   states: Record<string, States>;
   types: string[];
   logs: number[][];  // first index and term of each run of entries with the same term

@@ -9,7 +9,7 @@ import type { Selection } from './selected';
 import { readTheme, Theme } from './theme';
 
 interface Props {
-  run: Run; theme: Theme; cursor: number; hover: number; blend: number; range: Range; redraw: number;
+  run: Run; theme: Theme; cursor: number; pin: number; hover: number; blend: number; range: Range; redraw: number;
   setHover: (m: number) => void; select: (selection: Selection) => void; go: (m: number) => void; show: (range: Range) => void;
 }
 
@@ -46,6 +46,17 @@ export function Diagram(props: Props) {
     scene.current = { ...scene.current!, cursor: props.cursor, hover: props.hover };
     paintCursor(sized(above.current!, scene.current, devicePixelRatio || 1), scene.current);
   });
+
+  // The logs beside it grow and shrink.
+  useEffect(() => {
+    const observer = new ResizeObserver(() => {
+      if (canvas.current!.parentElement!.getBoundingClientRect().width === scene.current!.width) return;
+      draw();
+      paintCursor(sized(above.current!, scene.current!, devicePixelRatio || 1), scene.current!);
+    });
+    observer.observe(canvas.current!.parentElement!);
+    return () => observer.disconnect();
+  }, []);
 
   useEffect(() => {
     const print = () => {
@@ -124,5 +135,6 @@ export function Diagram(props: Props) {
         onPointerMove={drag} onPointerLeave={(e) => { fingers.current.delete(e.pointerId); setHover(-1); }}
         onClick={clicked} />
       <canvas ref={above} class="above" aria-hidden="true" />
+      <div class="lane" style={{ top: `calc(${kTop}px + ${Math.max(0, run.servers.indexOf(run.server[props.pin]))} * var(--lane))` }} />
     </div>);
 }

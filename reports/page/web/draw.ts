@@ -1,6 +1,6 @@
 // The space-time diagram: a lane for each server, time to the right.
 import { nameClients, paintClients } from './clients';
-import { Kind, kRoles, Role, Run, timeTexts, upTo } from './model';
+import { Kind, Role, roleText, Run, timeTexts, upTo } from './model';
 import { paintNetwork } from './network';
 import { Context, font, halo, line } from './pen';
 import { heightOf, kLine, kTop, laneY, Scene } from './scene';
@@ -21,6 +21,7 @@ export function paint(context: Context, scene: Scene): void {
   paintNetwork(context, scene);
   lives(context, scene);
   if (axis.all > 0) everything(context, scene);
+  if (axis.all > 0) gaps(context, scene);
   times(context, scene);
   paintStory(context, scene);
   paintClients(context, scene);
@@ -51,8 +52,8 @@ function names(context: Context, scene: Scene): void {
     if (!state) continue;
     context.font = font(theme, 12);
     context.fillStyle = theme.soft;
-    const role = kRoles[state.role];
-    context.fillText(state.role === Role.Down || short ? role : `${role}, term ${state.term}`, 0, y + (short ? 13 : 15));
+    const role = short && state.paused ? 'paused' : roleText(state);
+    context.fillText(state.role === Role.Down || state.paused || short ? role : `${role}, term ${state.term}`, 0, y + (short ? 13 : 15));
   }
 }
 
@@ -87,8 +88,36 @@ function lives(context: Context, scene: Scene): void {
       const thick = life.role === Role.Leader ? 11 : life.role === Role.Follower ? 2 : 5;
       context.fillStyle = life.role === Role.Leader ? theme[which] : theme[`${which}Line`];
       context.fillRect(from, y - thick / 2, to - from, thick);
+      if (life.paused) pause(context, scene, from, to, y);
     }
   }
+}
+
+// Breaks the line of a server into stripes.
+function pause(context: Context, { theme }: Scene, from: number, to: number, y: number): void {
+  context.fillStyle = theme.ground;
+  for (let x = from + 3; x < to; x += 7) context.fillRect(x, y - 6, Math.min(4, to - x), 12);
+  context.font = font(theme, 11, 600);
+  context.textAlign = 'center';
+  if (to - from > 50) halo(context, theme, 'paused', (from + to) / 2, y + 13, theme.ink);
+}
+
+// Where a long run is cut.
+function gaps(context: Context, scene: Scene): void {
+  const { run, axis, theme } = scene;
+  context.globalAlpha = axis.all;
+  context.font = font(theme, 11, 600);
+  context.textAlign = 'left';
+  let free = -Infinity;
+  for (const [mark, first, last] of run.data.gaps) {
+    const x = axis.x(mark - 0.5), text = `${(last - first + 1).toLocaleString('en')} events left out`;
+    context.fillStyle = theme.link;
+    context.fillRect(x - 1, kTop, 2, run.servers.length * scene.lane);
+    if (x < Math.max(0, free)) continue;
+    halo(context, theme, text, x + 5, kTop + 7, theme.link);
+    free = x + context.measureText(text).width + 14;
+  }
+  context.globalAlpha = 1;
 }
 
 // What the story leaves out, as faint as there is much of it.
@@ -171,6 +200,7 @@ const kBrief: Record<number, string> = {
 function times(context: Context, scene: Scene): void {
   const { run, axis, theme } = scene, wide = scene.width - scene.gutter;
   context.fillStyle = theme.soft;
+  context.lineWidth = 1;
   context.font = font(theme, 11);
   if (axis.all < 1) {
     context.globalAlpha = 1 - axis.all;

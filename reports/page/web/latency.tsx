@@ -6,30 +6,16 @@ import { Kind, Role, Run, timeText, timeTexts, upTo } from './model';
 const kHeight = 84, kWidth = 1000;
 const kOutcomes = ['info', 'ok', 'fail'];
 
-interface Band { from: number; to: number; style: string; words: string }  // between two marks
+interface Band { from: number; to: number; words: string }  // between two marks
 
 function stoppedServers(run: Run): Band[] {
   const bands: Band[] = [];
   for (const server of run.servers) {
     for (const { from, to, role, paused } of run.lives(server)) {
-      if (role === Role.Down || paused) bands.push({ from, to, style: 'stopped', words: `server ${server} is ${paused ? 'paused' : 'down'}` });
+      if (role === Role.Down || paused) bands.push({ from, to, words: `server ${server} is ${paused ? 'paused' : 'down'}` });
     }
   }
   return bands;
-}
-
-// From one fault or step to the next, if messages between running servers are lost meanwhile.
-function lossyTimes(run: Run): Band[] {
-  const borders = [0, ...run.of[0], run.count - 1], lossy = new Set<number>();
-  run.came.forEach((came, message) => {
-    if (came !== -1) return;
-    const sent = run.left[message], next = Math.min(borders.length - 1, upTo(borders, sent));
-    const isUp = (m: number) => run.state(run.data.messages.to[message], m)?.role;
-    // A message may be lost to a fault that began while it was under way. Such a one is sent late.
-    const isEarly = 2 * run.time[sent] < run.time[borders[next - 1]] + run.time[borders[next]];
-    if (isEarly && isUp(sent)) lossy.add(next);
-  });
-  return [...lossy].map((next) => ({ from: borders[next - 1], to: borders[next], style: 'lossy', words: 'messages are lost' }));
 }
 
 interface Props { run: Run; operations: Operations; at: number; go: (m: number) => void }
@@ -43,19 +29,21 @@ export function Latency({ run, operations: { from, rows }, at, go }: Props) {
     const low = Math.floor(powers.reduce((a, b) => Math.min(a, b))), high = Math.floor(powers.reduce((a, b) => Math.max(a, b))) + 1;
     const y = (power: number) => kHeight * (high - power) / (high - low);
     const dots = (outcome: number) => rows.map(([began, , its], i) => (its === outcome ? `M${(kWidth * part(began)).toFixed(1)} ${y(powers[i]).toFixed(1)}h.01` : '')).join('');
+    const lost = new Set(run.came.flatMap((came, i) => (came === -1 && run.time[run.left[i]] >= from ? [Math.round(kWidth * part(run.time[run.left[i]]))] : [])));
     const levels = Array.from({ length: high - low + 1 }, (_, i) => low + i).filter((_, i) => high - low < 7 || i % 2 === 0);
     const times = timeTexts([0, 1, 2, 3, 4, 5].map((i) => from + span * i / 5), span / 50);
     return (
       <g>
-        {[...lossyTimes(run), ...stoppedServers(run)].map((band, i) => (
-          <rect key={i} class={band.style} x={x(band.from)} width={`${100 * (part(run.time[band.to]) - part(run.time[band.from]))}%`} height={kHeight}>
-            <title>{band.words}</title></rect>))}
+        <g class="stopped">{stoppedServers(run).map((band, i) => (
+          <rect key={i} x={x(band.from)} width={`${100 * (part(run.time[band.to]) - part(run.time[band.from]))}%`} height={kHeight}>
+            <title>{band.words}</title></rect>))}</g>
         {levels.map((power) => (
           <g key={power}><line x2="100%" y1={y(power)} y2={y(power)} /><text x="-8" y={y(power) + 4} text-anchor="end">{timeText(10 ** power, 10 ** power)}</text></g>))}
         {[...run.of[0]].filter((m) => run.kind[m] === Kind.Fault && run.time[m] >= from).map((m) => (
           <line key={m} class="fault" x1={x(m)} x2={x(m)} y2="8"><title>{run.data.marks.words[m]}</title></line>))}
         {times.map((text, i) => <text key={i} x={`${20 * i}%`} y={kHeight + 14} text-anchor={i === 5 ? 'end' : i ? 'middle' : 'start'}>{text}</text>)}
         <svg viewBox={`0 0 ${kWidth} ${kHeight}`} height={kHeight} preserveAspectRatio="none">
+          <path class="lossy" d={[...lost].map((at) => `M${at} ${kHeight}v-6`).join('')} />
           {[1, 0, 2].map((outcome) => <path key={outcome} class={kOutcomes[outcome]} d={dots(outcome)} />)}
         </svg>
       </g>);
@@ -74,7 +62,7 @@ export function Latency({ run, operations: { from, rows }, at, go }: Props) {
         <p>slowest operation: {timeText(rows.reduce((most, [, took]) => Math.max(most, took), 0))}</p>
         <p><i class="ok">●</i> ok <i class="info">●</i> no answer <i class="fail">●</i> failed</p>
         <p><i class="stopped">█</i> a server is down or paused</p>
-        <p><i class="lossy">█</i> messages are lost</p>
+        <p><i class="lossy">╻</i> a message is sent, and lost</p>
         <p><b>╹</b> a fault, repair or admin request</p>
       </figcaption>
     </figure>);

@@ -13,6 +13,6 @@ export function arrange(run: Run, printed = false): void {
   const clients = narrow ? 0 : clientsHeight(run);
   const above = (document.querySelector('.steps')?.getBoundingClientRect().bottom ?? 400) + scrollY;
   const lane = ((printed ? 900 : innerHeight) - above - clients - 70) / run.servers.length;
-  root.style.setProperty('--lane', `${Math.floor(Math.min(80, Math.max(run.overwritten ? 60 : 44, lane)))}px`);
+  root.style.setProperty('--lane', `${Math.floor(Math.min(80, Math.max(run.data.overwritten ? 60 : run.finding.first ? 52 : 44, lane)))}px`);
   root.style.setProperty('--clients', `${clients}px`);
 }

@@ -8,7 +8,7 @@ load().then((data) => {
   const run = new Run(data);
   const page = document.getElementById('page')!;
   page.textContent = '';
-  document.title = `${data.finding?.headline ?? 'Passed'} · ${data.scenario}${data.seed && `, seed ${data.seed}`}`;
+  document.title = `${data.finding?.headline ?? data.verdict.toUpperCase()} · ${data.scenario}${data.seed && `, seed ${data.seed}`}`;
   arrange(run);
   render(<App run={run} />, page);
 });

@@ -1,14 +1,16 @@
 // A run, ready for questions: what was where after which mark.
-import type { Data, Finding } from './data';
+import type { Data, Entry, Finding } from './data';
 
 export const enum Kind { Message, Timer, Disk, Request, Start, Crash, Fault, Check }
 export const enum Role { Down, Follower, PreCandidate, Candidate, Leader }
 export const kRoles = ['down', 'follower', 'pre-candidate', 'candidate', 'leader'];
 
 export interface State {
-  role: Role; term: number; vote: number; base: number; last: number; commit: number; applied: number;
+  role: Role; paused: boolean; term: number; vote: number; base: number; last: number; commit: number; applied: number;
   log: number[]; members: string;
 }
+
+export const roleText = (state: State) => `${state.paused ? 'paused ' : ''}${kRoles[state.role]}`;
 
 // How many of the sorted numbers are at most `value`.
 export function upTo(sorted: ArrayLike<number>, value: number): number {
@@ -44,6 +46,7 @@ const kLinkChangesMax = 6;
 
 const kNoFinding: Finding = {
   oracle: '', headline: '', note: '', message: '', rule: '', facts: [], server: 0, index: 0, first: 0, last: 0, own: 0, chosen: 0,
+  blamed: -1, commits: [], commands: [], lost: 0,
 };
 
 export class Run {
@@ -57,12 +60,11 @@ export class Run {
   readonly came: number[];
   readonly servers: number[];
   readonly finding: Finding;
-  readonly overwritten: number;  // in a run that passed, the first such entry; zero: none
   readonly of: Int32Array[] = [];  // by server, all its marks
   readonly stepOf = new Map<number, number>();  // by mark of the story
   readonly story: Int32Array;  // its marks
   private readonly since: Record<number, Int32Array> = {};  // by server, the mark of each state
-  private readonly entries = new Map<string, Data['entries'][0]>();
+  private readonly entries = new Map<string, Entry>();
   private readonly arrivals = new Map<number, number>();
 
   constructor(readonly data: Data) {
@@ -98,30 +100,13 @@ export class Run {
       const { mark } = data.states[server];
       this.since[server] = summed(mark, new Int32Array(mark.length));
     }
-    this.overwritten = data.finding ? 0 : this.firstOverwritten();
-    const { index, server } = this.finding;
-    this.finding.chosen ||= this.termOf(index) || data.states[server]?.term.at(-1) || 0;
     for (const entry of data.entries) this.entries.set(`${entry[0]}.${entry[1]}`, entry);
   }
 
-  private firstOverwritten(): number {
-    for (const m of this.story) {
-      if (!m || !this.since[this.server[m]]) continue;
-      const before = this.state(this.server[m], m - 1), after = this.state(this.server[m], m);
-      if (!before || !after) continue;
-      for (let i = Math.max(before.commit, before.base, after.base) + 1; i <= Math.min(before.last, after.last); ++i) {
-        if (termAt(before, i) !== termAt(after, i)) return i;
-      }
-    }
-    return 0;
-  }
+  entry(index: number, term: number): Entry | undefined { return this.entries.get(`${index}.${term}`); }
 
-  entry(index: number, term: number): Data['entries'][0] | undefined { return this.entries.get(`${index}.${term}`); }
-
-  // The term that an entry has in the end; zero if there is none.
-  termOf(index: number): number {
-    return Math.max(0, ...this.servers.map((server) => termAt(this.state(server, this.end)!, index)));
-  }
+  // The time of the event in which the process has died is not known.
+  when(m: number): string { return `${this.event[m] > this.data.whole ? 'after ' : ''}${timeText(this.time[m])}`; }
 
   // The message that arrived at a mark, if there was one.
   arrived(m: number): number | undefined { return this.arrivals.get(m); }
@@ -134,7 +119,7 @@ export class Run {
 
   private stateNumber(server: number, at: number): State {
     const s = this.data.states[server];
-    return { role: s.role[at], term: s.term[at], vote: s.vote[at], base: s.base[at], last: s.last[at],
+    return { role: s.role[at], paused: s.paused[at] > 0, term: s.term[at], vote: s.vote[at], base: s.base[at], last: s.last[at],
              commit: s.commit[at], applied: s.applied[at], log: this.data.logs[s.log[at]],
              members: this.data.members[s.members[at]] };
   }
@@ -152,23 +137,14 @@ export class Run {
 
   // What became of an entry at each server, in the order of time.
   life(index: number, term: number): LifeEvent[] {
-    const out: LifeEvent[] = [];
-    // Then it may be another entry.
-    const gets = this.finding.oracle === 'log matching' ? 'has an entry of this index and term' : 'gets it';
-    for (const server of this.servers) {
-      const marks = this.since[server];
-      let had = false, committed = false;
-      for (let at = 0; at < marks.length; ++at) {
-        const state = this.stateNumber(server, at), has = termAt(state, index) === term;
-        const tell = (what: string) => out.push({ mark: marks[at], server, what });
-        if (has && !had) tell(at === 0 ? 'starts with it in its log' : state.role === Role.Leader ? 'appends it as the leader' : gets);
-        if (had && !has) tell(index <= state.base ? 'has it in a snapshot now' : state.last < index ? 'loses or removes it' : 'replaces it by another entry');
-        if (has && !committed && index <= state.commit) tell('commits it');
-        committed = has && index <= state.commit;
-        had = has;
-      }
+    const { changes, changeWords } = this.data, out: LifeEvent[] = [];
+    for (let i = 0, mark = 0, first = 0, last = 0; i < changes.mark.length; ++i) {
+      mark += changes.mark[i];
+      first += changes.first[i];
+      last += changes.last[i];
+      if (changes.term[i] === term && first <= index && index <= last) out.push({ mark, server: changes.server[i], what: changeWords[changes.kind[i]] });
     }
-    return out.sort((a, b) => a.mark - b.mark);
+    return out;
   }
 
   markOfEvent(event: number): number {

@@ -52,7 +52,7 @@ export function Overview({ run, theme, range, show }: Props) {
   const markAt = (event: PointerEvent) => (event.offsetX / canvas.current!.clientWidth) * run.count;
   return (
     <div class="overview">
-      <span>whole run</span>
+      <span>{run.data.gaps.length ? 'kept events' : 'whole run'}</span>
       <canvas ref={canvas} style={{ height: `${height}px` }} aria-hidden="true" title="Drag over a part to see all its events"
         onPointerDown={(e) => { grabbed.current = markAt(e); canvas.current!.setPointerCapture(e.pointerId); }}
         onPointerMove={(e) => {

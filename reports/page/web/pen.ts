@@ -54,7 +54,7 @@ export function box(context: Context, theme: Theme, x: number, y: number, size: 
   context.strokeRect(x - half + 0.5, y - half + 0.5, size - 1, size - 1);
   context.setLineDash([]);
   context.fillStyle = full ? theme[`${which}Ink`] : theme.ink;
-  context.font = font(theme, size * 0.7, 600);
+  context.font = font(theme, size * (term > 9 ? 0.6 : 0.7), 600);
   context.textAlign = 'center';
   if (term) context.fillText(shortTerm(term), x, y + 0.5);  // otherwise it is in a snapshot
 }

@@ -4,7 +4,7 @@ import { arrow, box, Context, cross, font, line, spread } from './pen';
 import { kTop, laneY, Scene } from './scene';
 import { entryHue, hue, Theme } from './theme';
 
-const kBox = 15;
+const kBox = 17;  // with the room between two boxes
 
 export function paintStory(context: Context, scene: Scene): void {
   messages(context, scene);
@@ -30,7 +30,7 @@ function messages(context: Context, scene: Scene): void {
         continue;
       }
       if (came < 0 || !run.stepOf.has(came)) continue;
-      const x1 = axis.x(came), guilty = came === run.end && run.data.finding !== null;
+      const x1 = axis.x(came), guilty = i === run.finding.blamed;
       if (guilty) context.strokeStyle = theme.wrong;
       context.lineWidth = guilty ? 2.5 : carries ? 2 : 1;
       if (run.data.types[type[i]].includes('Vote')) context.setLineDash([4, 3]);
@@ -84,7 +84,7 @@ function marks(context: Context, scene: Scene): void {
 
 // The entries around the entries that differ, as many as fit under a lane.
 function windowOf(run: Run): [number, number] {
-  const { first, last } = run.overwritten ? { first: run.overwritten, last: run.overwritten } : run.finding;
+  const { first, last } = run.data.overwritten ? { first: run.data.overwritten, last: run.data.overwritten } : run.finding;
   return [Math.max(1, first - 1), Math.min(last + 1, first + 4)];
 }
 
@@ -99,7 +99,7 @@ function same(a: State | null, b: State | null, from: number, to: number): boole
 // Under a lane, at the end of a step: the log of a server that took part, if the step has changed it.
 // If a passing run overwrites an entry: all logs at each step, as in the figures of the paper.
 function chips(context: Context, scene: Scene): void {
-  if (!scene.run.finding.first && !scene.run.overwritten) return;
+  if (!scene.run.finding.first && !scene.run.data.overwritten) return;
   const { run, axis, theme } = scene, [from, to] = windowOf(run), wide = (to - from + 1) * kBox;
   if (axis.columns[0].right - axis.columns[0].left < wide + 12) return;
   context.globalAlpha = 1 - 2 * axis.all;
@@ -109,12 +109,12 @@ function chips(context: Context, scene: Scene): void {
     for (const server of run.servers) {
       const now = run.state(server, after), own = step.marks.filter((m) => run.server[m] === server);
       if (!now) continue;
-      if (!run.overwritten && (!own.length || now.role === Role.Down || same(run.state(server, before), now, from, to))) continue;
-      const middle = Math.max(axis.x(run.overwritten ? after : own[own.length - 1]), left), y = laneY(scene, server) + 22;
+      if (!run.data.overwritten && (!own.length || now.role === Role.Down || same(run.state(server, before), now, from, to))) continue;
+      const middle = Math.max(axis.x(run.data.overwritten ? after : own[own.length - 1]), left), y = laneY(scene, server) + 17;
       let x = Math.max(left + 6, Math.min(right - wide - 6, middle - wide / 2)) + kBox / 2;
       for (let i = from; i <= to; ++i, x += kBox) {
         const term = termAt(now, i);
-        if (term || i <= now.base) box(context, theme, x, y, kBox, term, entryHue(run, i, term), i <= now.commit);
+        if (term || i <= now.base) box(context, theme, x, y, kBox - 2, term, entryHue(run, i, term), i <= now.commit);
       }
     }
   });
@@ -127,9 +127,8 @@ interface Pin { at: number; server: number; x: number; y: number; head: number }
 export function pins(scene: Scene): Pin[] {
   const { run, axis } = scene;
   const visible = run.data.steps.map((step, at) => {
-    // Next to the server that the step is about, also if others receive its message later.
-    const own = step.marks.filter((m) => step.title === `Server ${run.server[m]}`), mark = own.length && !own.includes(step.mark) ? own[0] : step.mark;
-    return { at, server: run.server[mark], x: axis.x(mark), y: laneY(scene, run.server[mark] || run.servers[0]) };
+    const server = run.server[step.pin];
+    return { at, server, x: axis.x(step.pin), y: laneY(scene, server || run.servers[0]) };
   }).filter(({ x }) => x >= 0 && x <= axis.width).sort((a, b) => a.x - b.x);
   return run.servers.flatMap((server) => {
     const row = visible.filter(({ y }) => y === laneY(scene, server));

@@ -44,9 +44,9 @@ async function value(expression) {
   assert(!exceptionDetails, `${expression}: ${exceptionDetails?.exception?.description}`);
   return result.value;
 }
-async function press(key) {
+async function press(key, modifiers = 0) {
   const text = key.length === 1 ? key : undefined;
-  await call('Input.dispatchKeyEvent', { type: 'keyDown', key, text });
+  await call('Input.dispatchKeyEvent', { type: 'keyDown', key, text, modifiers });
   await call('Input.dispatchKeyEvent', { type: 'keyUp', key });
   await value('new Promise((done) => setTimeout(done, 400))');  // the view changes smoothly
 }
@@ -70,12 +70,13 @@ async function testPins() {
   for (const a of pins) assert(pins.every((b) => a.text === b.text || Math.hypot(a.x - b.x, a.y - b.y) >= 19), `pin ${a.text} is hidden`);
 }
 
-// No line of text lies on another one or on the diagram. The first screen of a failure has its rule, story and diagram.
+// No line of text lies on another one or on the diagram. The first screen of a failure has its rule, command and story, and
+// the lanes of a small cluster.
 async function testLayout() {
   const lines = await value(`(() => {
     const found = [], texts = document.createTreeWalker(document.querySelector('main'), NodeFilter.SHOW_TEXT);
     while (texts.nextNode()) {
-      const node = texts.currentNode, range = new Range(), scrolled = node.parentElement.closest('.facts, .file')?.getBoundingClientRect();
+      const node = texts.currentNode, range = new Range(), scrolled = node.parentElement.closest('.file')?.getBoundingClientRect();
       if (!node.parentElement.closest('header, .steps, .logs caption')) continue;
       range.selectNode(node);
       for (const box of range.getClientRects()) {
@@ -92,7 +93,8 @@ async function testLayout() {
   }));
   assert(all.every(({ right }) => right <= 1280), 'nothing is beyond the right edge');
   if (!await text('.failed')) return;
-  for (const part of [await box('.rule'), await box('.steps'), diagram]) assert(part.bottom <= 800, `${part.text} ends at ${part.bottom}`);
+  const lanes = await value(`document.querySelectorAll('.logs tbody tr').length`) > 3 ? [] : [diagram];
+  for (const part of [await box('.rule'), await box('.again'), await box('.steps'), ...lanes]) assert(part.bottom <= 800, `${part.text} ends at ${part.bottom}`);
 }
 
 // Only a failure of time has a plot of latencies.
@@ -140,7 +142,7 @@ async function testLatency() {
   await value(`document.querySelector('.latency').scrollIntoView()`);
   const box = (selector) => value(`document.querySelector('.latency ${selector}').getBoundingClientRect().toJSON()`);
   assert((await box('path.ok')).height > 20, 'an outage stands out');
-  const { x, y, width } = await box('rect.stopped');
+  const { x, y, width } = await box('.stopped rect');
   for (const type of ['mousePressed', 'mouseReleased']) {
     await call('Input.dispatchMouseEvent', { type, x: x + width / 2, y: y + 20, button: 'left', clickCount: 1 });
   }
@@ -177,7 +179,78 @@ async function testNote() {
   assert.match(await text('.facts'), /at 2\.070 s the clock/);
 }
 
+const kShift = 8;
+const current = () => value(`Number(document.querySelector('.steps [aria-current] b')?.textContent)`);
+
+// Each line of the story can be reached by keys, also if several have one event. Its lane comes onto the screen.
+async function testLines() {
+  const lines = await value(`document.querySelectorAll('.steps li').length`);
+  assert.equal(await current(), lines, 'a failure opens at its last line');
+  for (let line = lines - 1; line > 0; --line) {
+    await press('ArrowLeft', kShift);
+    assert.equal(await current(), line);
+    const { top, bottom } = await value(`document.querySelector('.lane').getBoundingClientRect().toJSON()`);
+    assert(top >= 0 && bottom <= 800, `the lane of line ${line} is on the screen`);
+    assert(await value(`[...document.querySelectorAll('.lanes canvas')].every((c) => Math.abs(c.width - c.clientWidth) <= 1)`), 'no canvas is stretched');
+  }
+}
+
+async function testLink() {
+  for (const key of ['2', '+', '+']) await press(key);
+  await click('.logs tbody tr:nth-child(2) th button');
+  const seen = async () => [await text('.card'), await current(), await text('nav [aria-pressed=true]'), await painted()];
+  const before = await seen();
+  await open(file, await value('location.hash'));
+  assert.deepEqual(await seen(), before, 'a link shows the same');
+}
+
+async function testCommand() {
+  await value(`navigator.clipboard.writeText = async (text) => { window.copied = text; }`);
+  await press('c');
+  assert.match(await value('window.copied'), /wavetank run .*--seed \d+/);
+  assert.equal(await value('window.copied'), await text('.again code'));
+}
+
+async function testPhone() {
+  await open(file, '', 390);
+  assert(await value(`document.querySelector('canvas').clientWidth`) > 300, 'the diagram has the width of a phone');
+  assert(await value('document.documentElement.scrollWidth') <= 390, 'nothing is beyond the right edge');
+}
+
+async function testLongPause() {
+  assert.match(await text('.selected dl') + (await painted()).map((label) => label.text), /paused/);
+  assert.match(await text('.cut'), /Of the events before [\d,]+, the page has only/);
+  await open(file, '#event=5000');
+  assert.match(await text('.missing'), /Event 5,000 is not on this page.*--narrate 5000\.\.5000/);
+  assert((await painted()).some((label) => label.text.endsWith('events left out')));
+}
+
+async function testOutage() {
+  assert.match(await text('.steps'), /Servers 1 to 13crash; down for/);
+  assert.match(await text('.facts'), /and 11 more$/);
+  await click('.facts .more');
+  assert.match(await text('.facts'), /Server 13/);
+}
+
+async function testFailure() {
+  const name = await text('.top p');
+  assert.match(name, /^FAIL/);
+  await testLayout();
+  await testCommand();
+  await testLines();
+  await testLink();
+  await testPhone();
+  await open(file);
+  if (name.includes('outage')) await testOutage();
+  if (name.includes('long_pause')) await testLongPause();
+}
+
+async function testUnknown() {
+  assert.match(await text('h1'), /^Line \d+/, 'the headline has the reason');
+}
+
 async function testAllRuns() {
+  assert.match(await text('section'), /To see what happened: .*wavetank explain /);
   assert.match(await text('h3'), /^1\. Failed story: “./);
   assert.match(await text('table'), /an old entry on a majority is overwritten/);
 }
@@ -223,10 +296,10 @@ async function testRun() {
   await testNote();
 }
 
-async function open(path) {
-  const { targetId } = await call('Target.createTarget', { url: `file://${resolve(path)}` });
+async function open(path, hash = '', width = 1280) {
+  const { targetId } = await call('Target.createTarget', { url: `file://${resolve(path)}${hash}` });
   session = (await call('Target.attachToTarget', { targetId, flatten: true })).sessionId;
-  await call('Emulation.setDeviceMetricsOverride', { width: 1280, height: 800, deviceScaleFactor: 1, mobile: false });
+  await call('Emulation.setDeviceMetricsOverride', { width, height: 800, deviceScaleFactor: 1, mobile: false });
   for (let tries = 0; !(await text('h1').catch(() => null)); ++tries) {  // a call fails while the page is loaded
     assert(tries < 100, 'the page shows nothing');
     await new Promise((done) => setTimeout(done, 100));
@@ -251,7 +324,9 @@ try {
   const area = { captureBeyondViewport: true, clip: { x: 0, y: 0, width: 1280, height, scale: 1 } };
   if (picture) writeFileSync(picture, Buffer.from((await call('Page.captureScreenshot', area)).data, 'base64'));
   assert.equal(await value('getComputedStyle(document.body).backgroundColor'), 'rgb(251, 251, 249)', 'all pages look alike');
-  await (await text('main') ? testRun() : testAllRuns());
+  const verdict = await text('.verdict'), isPlain = verdict === 'PASS' || file.includes('failed_step');
+  if (file.includes('unknown')) assert.equal(verdict, 'UNKNOWN');
+  await (!verdict ? testAllRuns() : isPlain ? testRun() : verdict === 'FAIL' ? testFailure() : testUnknown());
   console.log(`${file}: as it should be`);
 } finally {
   finished = true;
