@@ -356,6 +356,47 @@ std::string failing_files_text(const Session& session, std::span<const Cause> ca
     return out;
 }
 
+// A line for each rule that is broken, but is the main finding of no cause. Each step and each
+// limit of a file is a rule of its own.
+std::string further_rules_text(const std::vector<Cause>& causes, const ResultStyle& style) {
+    std::set<std::string> told;
+    const auto is_new = [&](const RunRecord& record, const Finding& finding) {
+        if (kind_of(finding.oracle) != RuleKind::Expectation)
+            return told.insert(finding.oracle).second;
+        // The label of the step or limit ends with a colon.
+        const std::string label = finding.message.substr(0, finding.message.find(": ") + 1);
+        return told.insert(finding.oracle + label + record.scenario).second;
+    };
+    std::vector<const RunRecord*> records;
+    for (const Cause& cause : causes) {
+        // A line FAILED has the finding of the first seed.
+        const RunRecord& shown =
+            (style.brief ? std::ranges::min(cause.runs) : cause.runs[0])->record;
+        if (const Finding* finding = main_finding(shown)) is_new(shown, *finding);
+        for (const RunEntry* run : cause.runs) records.push_back(&run->record);
+    }
+    std::string out;
+    std::size_t count = 0;
+    for (const RunRecord* record : records) {
+        for (const Finding& finding : record->findings) {
+            if (finding.verdict() != Verdict::Fail || !is_new(*record, finding)) continue;
+            if (++count > kOtherCausesMax + 1 && !style.is_log) continue;
+            const std::string where =
+                record == records[0] && !style.brief
+                    ? ""
+                    : fmt::format(" in {}, seed {}", printable(record->scenario), record->seed);
+            const std::vector<std::string> lines =
+                wrapped(fmt::format("also broken{}: {}: {}", where, finding.oracle,
+                                    first_line_of(finding.message)),
+                        style.is_log ? SIZE_MAX / 2 : style.columns - kIndent.size() - 4);
+            out += fmt::format("{}{}{}\n", kIndent, lines[0], lines.size() > 1 ? " ..." : "");
+        }
+    }
+    if (count <= kOtherCausesMax + 1 || style.is_log) return out;
+    return out + fmt::format("{}and {} (--details lists all)\n", kIndent,
+                             counted(count - kOtherCausesMax - 1, "more rule", "more rules"));
+}
+
 // The finding, the scenario's steps, the facts and the story. The story is never cut. Where
 // `room_beside` is negative, the last facts give way first, except notes, and then the finding.
 std::string fitted_middle(const RunRecord& record, bool is_told, const ResultStyle& style,
@@ -368,10 +409,16 @@ std::string fitted_middle(const RunRecord& record, bool is_told, const ResultSty
                                   : fmt::format("{}how it came about:\n{}", kIndent,
                                                 facts_text(record.story, table_width));
     std::vector<Fact> facts = facts_beside_story(record);
+    const std::size_t all_facts = facts.size();
     for (std::size_t lines = kEvidenceLinesMax;;) {
         const std::string top =
             finding == nullptr ? "" : finding_text(*finding, is_told, width, lines);
-        const std::string bottom = facts_text(facts, table_width) + story;
+        const std::string rest =
+            facts.size() == all_facts || facts.empty() || facts[0].who == "note"
+                ? ""
+                : fmt::format("{}  ... {} more (--details shows all)\n", kIndent,
+                              all_facts - facts.size());
+        const std::string bottom = facts_text(facts, table_width) + rest + story;
         const auto room =
             static_cast<std::size_t>(std::clamp(room_beside(top + bottom) - 1, kStepLinesMin,
                                                 style.is_log ? kFailLines : kStepLinesOnScreen));
@@ -406,18 +453,19 @@ std::string failed_text(const Session& session, const std::vector<Cause>& causes
         before += paragraph(runs_of(causes[0]), width);
     const bool is_told =
         finding != nullptr && is_sole && failed[0].message == first_line_of(finding->message);
+    const std::string further = further_rules_text(causes, style);
     const std::string commands = commands_text(two_commands(session, run, style.is_explained));
     const std::string others =
         is_of_recordings(session)
             ? checks_of_recordings(run.record, width)
             : other_causes_text(session, std::span(causes).subspan(1), style.is_log);
     const auto room_beside = [&](const std::string& middle) {
-        const std::size_t taken = screen_lines(before + middle + commands + notes,
+        const std::size_t taken = screen_lines(before + middle + further + commands + notes,
                                                style.is_log ? SIZE_MAX / 2 : style.columns);
         return kFailLines - static_cast<int>(taken);
     };
     const std::string middle = fitted_middle(run.record, is_told, style, room_beside);
-    return before + middle + (room_beside(middle) > 0 ? "\n" : "") +
+    return before + middle + further + (room_beside(middle) > 0 ? "\n" : "") +
            (others.empty() ? notes + commands : commands + "\n" + others + notes);
 }
 
@@ -457,7 +505,9 @@ std::string headline_of(const Session& session) {
     return headline(session, causes_of(session));
 }
 
-std::string result_text(const Session& session, const ResultStyle& style) {
+namespace {
+
+std::string verdict_text(const Session& session, const ResultStyle& style) {
     const std::vector<Cause> causes = causes_of(session);
     const std::size_t width = style.columns - kIndent.size();
     const std::size_t remarks_max = causes.empty() ? kRemarkLinesMax : 1;
@@ -469,6 +519,7 @@ std::string result_text(const Session& session, const ResultStyle& style) {
     if (!causes.empty()) {
         out += style.names_files ? failing_files_text(session, causes)
                                  : other_causes_text(session, causes, true);
+        out += further_rules_text(causes, style);
     } else if (judge({}, session.requirements, "", {}).verdict != Verdict::Pass) {
         if (!style.brief) out += evidence_of_steps(session, style);
     } else if (verdict_of(session) == Verdict::Fail) {
@@ -477,6 +528,18 @@ std::string result_text(const Session& session, const ResultStyle& style) {
         out += passed_text(session, style, width);
     }
     return out + notes;
+}
+
+}  // namespace
+
+std::string result_text(const Session& session, const ResultStyle& style) {
+    std::string out = verdict_text(session, style);
+    if (!style.is_log && !style.names_build) return out;
+    const std::string build = build_line(session, !style.libraries.empty());
+    if (!style.brief) return out + file_lines(session) + build;
+    // A brief PASS stays one line.
+    if (verdict_of(session) != Verdict::Pass) return out + build;
+    return out.insert(out.find('\n'), "; " + build.substr(0, build.size() - 1));
 }
 
 }  // namespace wavetank

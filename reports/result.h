@@ -20,6 +20,7 @@ struct ResultStyle {
     bool is_explained = false;  // this is the output of `wavetank explain`
     bool is_log = false;        // it has all causes and failing files, and wide tables
     bool is_outlined = false;   // `replay` also tells the run
+    bool names_build = false;   // as a log does, too
     std::size_t columns = kScreenColumns;
     std::set<std::string> libraries = {};  // that only some of the scenarios have used
     // What the caller knows besides the runs.

@@ -45,6 +45,9 @@ Overview::CauseRow row_of(const Session& session, const Cause& cause) {
                            .shortest = name_of_run(shortest),
                            .message = finding == nullptr ? "" : first_line_of(finding->message),
                            .command = reproduction_command(session, shortest)};
+    for (const NextCommand& next : explaining_commands(session, shortest)) {
+        if (next.label == kPageLabel) row.page_command = next.command;
+    }
     for (const RunEntry* run : cause.runs) {
         std::string page = existing_page(session, run->record);
         if (!page.empty()) row.pages.push_back({name_of_run(*run), std::move(page)});
@@ -161,6 +164,43 @@ std::string result_lines(const std::vector<Requirement>& rows, bool brief) {
     return has_idle_step
                ? out + "If a step need not have an effect, write may_be_idle: true in it.\n"
                : out;
+}
+
+std::string file_lines(const Session& session) {
+    std::map<std::string, Suite> sums;
+    for (const Suite& suite : suites_of(session)) {
+        Suite& sum = sums[suite.file];
+        sum.runs += suite.runs;
+        sum.counts.passed += suite.counts.passed;
+        sum.known += suite.known;
+    }
+    std::map<std::string, std::string> lines;
+    for (const auto& [file, sum] : sums) {
+        lines[file] =
+            sum.counts.passed < sum.runs
+                ? ""
+                : fmt::format(
+                      "RAN {}: {} passed{}\n", printable(file), counted(sum.runs, "run", "runs"),
+                      sum.known == 0 ? "" : fmt::format(", {} with a known failure", sum.known));
+    }
+    for (const Requirement& row : session.requirements) {
+        if (verdict_of(row.state) != Verdict::Pass) {
+            lines[row.file] = "";
+        } else if (row.kind == RequirementKind::OfFile) {
+            lines.try_emplace(row.file, fmt::format("SKIPPED {}: {}\n", printable(row.file),
+                                                    first_line_of(row.message)));
+        }
+    }
+    lines.erase("");
+    std::string out;
+    for (const auto& [file, line] : lines) out += line;
+    return lines.size() > 1 ? out : "";
+}
+
+std::string build_line(const Session& session, bool files_name_libraries) {
+    std::string tested = session.system.empty() ? "Wavetank's own Raft" : printable(session.system);
+    if (files_name_libraries) tested += ", or the library that a file names";
+    return fmt::format("build {}; tested: {}\n", to_string(session.build), tested);
 }
 
 std::string note_lines(const std::vector<Requirement>& rows, std::size_t lines_max) {

@@ -37,6 +37,11 @@ std::string failure_lines(const std::vector<FailedSeeds>& all, std::size_t lines
 // A line for each that does not pass, and for each limit, and then its explanation. `brief`: only
 // those that do not pass, each with its command.
 std::string result_lines(const std::vector<Requirement>& rows, bool brief = false);
+// Of several files: a line "RAN" or "SKIPPED" for each that has no line FAILED or UNKNOWN.
+std::string file_lines(const Session& session);
+// "build wavetank 0.7.0, ..., commit 2f92b390e656; tested: ...", because a seed repeats only with
+// the same of both. `files_name_libraries`: some scenarios have run on a library of their own.
+std::string build_line(const Session& session, bool files_name_libraries = false);
 // A line "NOTE file, line 7: ..." for each that was not done, but is not required.
 std::string note_lines(const std::vector<Requirement>& rows, std::size_t lines_max = SIZE_MAX);
 
@@ -54,6 +59,7 @@ struct Overview {
         std::string message;
         std::string command;
         std::vector<Link> pages = {};
+        std::string page_command = {};  // writes the page of the shortest run
     };
     // Seeds that follow each other in one scenario.
     struct Block {

@@ -152,6 +152,11 @@ class OverviewPage {
                         cause.verdict == Verdict::Fail ? "" : " with an unknown verdict",
                         cause.shortest));
         if (!cause.command.empty()) add(add(section, "p"), "code", cause.command);
+        if (cause.pages.empty() && !cause.page_command.empty()) {
+            add(add(section, "p", "To see what happened: "), "code", cause.page_command);
+            add(section, "p", "With --out DIR, this report links to such a page for each failure.",
+                "minor");
+        }
         if (cause.pages.empty()) return;
         const pugi::xml_node pages = add(section, "p", "What happened: ");
         for (const Overview::Link& page : cause.pages) link(add(pages, "a", page.words), page.path);

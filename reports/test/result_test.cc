@@ -100,7 +100,7 @@ TEST(Result, FactsAndTheOutputOfACrashGiveWayToTheStory) {
     add_run(session, std::move(entry));
     complete(session, {});
     const std::string text = result_text(session, {.is_log = true});
-    EXPECT_LE(lines_of(text).size(), 22u) << text;
+    EXPECT_LE(lines_of(text.substr(0, text.rfind("build "))).size(), 22u) << text;
     EXPECT_THAT(text, testing::AllOf(HasSubstr("in f\n"), HasSubstr("real socket")));
     EXPECT_THAT(lines_of(text), testing::Contains(HasSubstr("does something")).Times(11));
 }
@@ -114,6 +114,33 @@ TEST(Result, ALogHasEveryCause) {
     const std::vector<FailedSeeds> failed = failed_seeds_of(session);
     EXPECT_THAT(failure_lines(failed), HasSubstr("32,35 and 17 more: durable quorum: server 3"));
     EXPECT_THAT(failure_lines(failed, 3), HasSubstr("\nand 2 more such lines"));
+}
+
+TEST(Result, AFailureHasALineForEachBrokenRule) {
+    Session session = failing_session();
+    for (const std::size_t run : {1U, 4U}) {
+        for (const char* message : {"line 3: one", "line 4: another"})
+            session.runs[run].record.findings.push_back(
+                finding("timeline", Verdict::Fail, message));
+    }
+    for (const bool brief : {false, true}) {
+        const std::string text = result_text(session, {.brief = brief, .is_log = true});
+        EXPECT_THAT(lines_of(text), testing::Contains(HasSubstr("also broken")).Times(2)) << text;
+        EXPECT_THAT(text, HasSubstr("in storm, seed 2: timeline: line 4: another\n"));
+    }
+}
+
+TEST(Result, ALogNamesTheBuildTheSystemAndEachFile) {
+    Session session{.system = "--system raft.so", .build = {"1.2.3", "g++", "Release", "abc"}};
+    session.planned = 2;
+    add_run(session, run_entry("calm", 1, Verdict::Pass));
+    add_run(session, run_entry("storm", 1, Verdict::Fail));
+    complete(session, {});
+    const std::string text = result_text(session, {.names_files = true, .is_log = true});
+    EXPECT_THAT(text, HasSubstr("1.2.3, g++, Release, commit abc; tested: --system raft.so"));
+    EXPECT_THAT(text, HasSubstr("\nRAN scenarios/calm.textproto: 1 run passed\n"));
+    EXPECT_THAT(lines_of(text),
+                testing::Contains(testing::ContainsRegex("^[A-Z]+ .*storm.textproto")).Times(1));
 }
 
 TEST(KnownFailure, CoversOnlyItsRuleAndTheFirstLine) {

@@ -77,6 +77,10 @@ void Findings::report(const RuleAt& oracle, std::string message, std::vector<Fac
     ends_run_ = true;
     const bool of_safety = kind == RuleKind::Safety;
     const bool first_of_safety = of_safety && !std::exchange(unsafe_, true);
+    const auto is_same = [&](const Finding& f) {
+        return f.event == event_ && f.oracle == finding.oracle && f.message == finding.message;
+    };
+    if (std::ranges::any_of(kept_, is_same)) return;
     if (!keeps(finding.oracle) && !first_of_safety && count_ > 1) return;
     const auto is_lesser = [](const Finding& f) { return kind_of(f.oracle) != RuleKind::Safety; };
     const auto place =

@@ -36,6 +36,13 @@ TEST(Findings, TheSiteDoesNotDependOnTheWords) {
     EXPECT_EQ(findings.kept().front().site, "findings_test/TestBody");
 }
 
+TEST(Findings, TheSameOneIsKeptOnce) {
+    Findings findings;
+    for (const uint32_t server : {1U, 1U, 2U})
+        findings.report(kVoteTruth, "server {} votes twice", ServerId(server));
+    EXPECT_EQ(findings.kept().size(), 2U);
+}
+
 // Results and hunts of earlier releases have these ids.
 TEST(Rules, KeepTheirIds) {
     std::set<std::string_view> ids;

@@ -205,6 +205,7 @@ run did not end, 64 wrong usage or file, 74 the file could not be written
     row::as_for_run(option::kMatrix),
     row::as_for_run(option::kRow),
     row::as_for_run(option::kSet),
+    row::as_for_run(option::kJobs),
     row::as_for_run(option::kTimeout),
     row::as_for_run(option::kKnownFailure),
     row::as_for_run(option::kEndAtKnown),

@@ -232,6 +232,7 @@ int report_hunt(const Program& program, const Runner& runner, const HuntRequest&
     });
     if (request.json != nullptr) *request.json = hunt_json(overview, causes, runs, counts);
     print_results(program, overview, hunt, stored);
+    if (program.out_width == 0) program.out << build_line(session);
     if (runs >= kRunsForEstimates) {
         program.out << fmt::format("\n      another cause in the next run: {}\n",
                                    chance_of_more(causes, runs));

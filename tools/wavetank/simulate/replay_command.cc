@@ -371,6 +371,7 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
     if (!has_digest(record)) {
         program.out << result_text(session, {.colour = program.out_has_colour,
                                              .brief = request.quiet,
+                                             .names_build = program.out_width == 0,
                                              .columns = text_columns(program)});
         return exit_code(verdict_of(session));
     }
@@ -399,6 +400,7 @@ Result<int> replay(const Program& program, Runner& runner, const ReplayRequest& 
         program.out << result_text(session, {.colour = program.out_has_colour,
                                              .brief = brief,
                                              .is_outlined = options.outlines,
+                                             .names_build = program.out_width == 0,
                                              .columns = text_columns(program)})
                     << outline;
     }
@@ -532,6 +534,7 @@ examples:
     row::as_for_run(option::kNoConformance),
     row::as_for_run(option::kMatrix),
     row::as_for_run(option::kSet),
+    row::option(option::kJobs, "N", "accepted as for 'run'; one run needs only one process"),
     row::option(option::kRow, "N",
                 "with --matrix: the scenario with the options of this row of 'run --matrix'"),
     row::option(option::kCompare, "PATH",
