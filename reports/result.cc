@@ -535,11 +535,10 @@ std::string verdict_text(const Session& session, const ResultStyle& style) {
 std::string result_text(const Session& session, const ResultStyle& style) {
     std::string out = verdict_text(session, style);
     if (!style.is_log && !style.names_build) return out;
-    const std::string build = build_line(session, !style.libraries.empty());
-    if (!style.brief) return out + file_lines(session) + build;
-    // A brief PASS stays one line.
-    if (verdict_of(session) != Verdict::Pass) return out + build;
-    return out.insert(out.find('\n'), "; " + build.substr(0, build.size() - 1));
+    if (!style.brief)
+        return out + file_lines(session) + build_line(session, !style.libraries.empty());
+    // A brief PASS stays one line, which names any other Raft already.
+    return out.insert(out.find('\n'), "; build " + to_string(session.build));
 }
 
 }  // namespace wavetank

@@ -85,8 +85,6 @@ bool tell_storage(Teller& teller) {
     const auto work = teller.course().storage_work.find(server);
     if (work == teller.course().storage_work.end()) return false;
     std::size_t left = work->second.lines.size();
-    if (const std::optional<Fact>& failure = work->second.failure)
-        teller.choose(Teller::Wrong, *failure, {failure->event, server});
     for (const Fact& line : work->second.lines) {
         // Of the earlier ones, those that a later mistake most often goes back to.
         const auto says = [&](const char* word) {
@@ -97,6 +95,8 @@ bool tell_storage(Teller& teller) {
             teller.choose(is_last ? Teller::Cause : Teller::Detail, line, {line.event, server});
         }
     }
+    if (const std::optional<Fact>& failure = work->second.failure)
+        teller.choose(Teller::Wrong, *failure, {failure->event, server});
     return true;
 }
 
@@ -158,6 +158,7 @@ void tell_wait_for_lease(Teller& teller) {
     if (!teller.find(Moment::Kind::Commits, is_own).empty() ||
         teller.find(Moment::Kind::Appends, is_older).empty())
         return;
+    tell_leader_of(teller, won.back()->term);
     teller.add(Teller::Wrong, {election, server},
                phrase("must wait until the lease of an earlier leader has ended (lease_duration "
                       "{}); commits nothing in the next {}",

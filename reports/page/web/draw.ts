@@ -108,14 +108,14 @@ function gaps(context: Context, scene: Scene): void {
   context.globalAlpha = axis.all;
   context.font = font(theme, 11, 600);
   context.textAlign = 'left';
-  let free = -Infinity;
-  for (const [mark, first, last] of run.data.gaps) {
+  let taken = Infinity;
+  for (const [mark, first, last] of [...run.data.gaps].reverse()) {
     const x = axis.x(mark - 0.5), text = `${(last - first + 1).toLocaleString('en')} events left out`;
     context.fillStyle = theme.link;
     context.fillRect(x - 1, kTop, 2, run.servers.length * scene.lane);
-    if (x < Math.max(0, free)) continue;
+    if (x < 0 || x + context.measureText(text).width + 14 > taken) continue;
     halo(context, theme, text, x + 5, kTop + 7, theme.link);
-    free = x + context.measureText(text).width + 14;
+    taken = x;
   }
   context.globalAlpha = 1;
 }

@@ -10,8 +10,8 @@ export interface View extends Place { all: boolean; range: Range; selection: Sel
 export const placeOf = (run: Run, mark: number): Place => ({ mark, step: run.data.steps.findLastIndex((step) => step.mark === mark) });
 
 // Where "all events" begins: a linked event, or the story with a little before it, if that is not most of the run.
-function around(run: Run, linked: number): Range {
-  if (!run.stepOf.has(linked)) return { from: Math.max(0, linked - 60), to: Math.min(run.count, linked + 60) };
+function around(run: Run, linked: number, isNear: boolean): Range {
+  if (isNear || !run.stepOf.has(linked)) return { from: Math.max(0, linked - 60), to: Math.min(run.count, linked + 60) };
   const first = run.story[0], span = (run.count - first) * 1.1;
   return span > run.count * 0.6 ? { from: 0, to: run.count } : { from: run.count - span, to: run.count };
 }
@@ -31,10 +31,11 @@ export function readLink(run: Run): View & { missing: number } {
   const exact = run.event.findIndex((each, m) => each === event && run.server[m] === at);
   const linked = event === undefined ? (finding || !steps.length ? run.end : steps[0].mark) : exact >= 0 ? exact : run.markOfEvent(event);
   const place = steps[line - 1] ? { mark: steps[line - 1].mark, step: line - 1 } : placeOf(run, linked);
+  const missing = event !== undefined && run.event[place.mark] !== event ? event : 0;
   return {
-    ...place, missing: event !== undefined && run.event[place.mark] !== event ? event : 0,
-    all: given.get('view') === 'all' || (given.get('view') !== 'story' && !run.stepOf.has(place.mark)),
-    range: from < to && to <= run.count ? { from, to } : around(run, place.mark),
+    ...place, missing,
+    all: missing > 0 || given.get('view') === 'all' || (given.get('view') !== 'story' && !run.stepOf.has(place.mark)),
+    range: from < to && to <= run.count ? { from, to } : around(run, place.mark, missing > 0),
     selection: term ? { index, term } : run.servers.includes(server) ? { server } : firstSelection(run),
   };
 }

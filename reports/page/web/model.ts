@@ -108,6 +108,9 @@ export class Run {
   // The time of the event in which the process has died is not known.
   when(m: number): string { return `${this.event[m] > this.data.whole ? 'after ' : ''}${timeText(this.time[m])}`; }
 
+  // The states at that event are those from before it.
+  moment(m: number): string { return `${this.event[m] > this.data.whole ? 'before' : 'after'} event ${this.event[m].toLocaleString('en')}`; }
+
   // The message that arrived at a mark, if there was one.
   arrived(m: number): number | undefined { return this.arrivals.get(m); }
 

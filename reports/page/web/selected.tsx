@@ -32,7 +32,7 @@ function ServerState({ run, at, server }: Props & { server: number }) {
   const state = run.state(server, at);
   return (
     <section class="selected">
-      <h2>Server {server} <small>after event {run.event[at].toLocaleString('en')}</small></h2>
+      <h2>Server {server} <small>{run.moment(at)}</small></h2>
       {!state ? <p>has not started yet</p> : (
         <dl>
           <dt>role</dt><dd>{roleText(state)}{state.role > 0 && ` in term ${state.term}`}</dd>

@@ -246,7 +246,7 @@ async function testFailure() {
 }
 
 async function testUnknown() {
-  assert.match(await text('h1'), /^Line \d+/, 'the headline has the reason');
+  assert.match(await text('h1'), /^Line \d+: the fault/, 'the headline has the reason');
 }
 
 async function testAllRuns() {
