@@ -187,7 +187,7 @@ void tell_disk_errors(Teller& teller, bool is_concerned) {
         return std::ranges::count(teller.subject().servers, m->server) > 0;
     };
     std::ranges::reverse(errors);
-    std::ranges::stable_partition(errors, is_of_subject);
+    std::stable_partition(errors.begin(), errors.end(), is_of_subject);
     std::set<ServerId> told;
     for (const Moment* m : errors) {
         if (told.size() == kServersMax || !told.insert(m->server).second) continue;

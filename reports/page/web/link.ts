@@ -7,7 +7,7 @@ import type { Selection } from './selected';
 export interface Place { mark: number; step: number }
 export interface View extends Place { all: boolean; range: Range; selection: Selection }
 
-export const placeOf = (run: Run, mark: number): Place => ({ mark, step: run.data.steps.findLastIndex((step) => step.mark === mark) });
+export const placeOf = (run: Run, mark: number): Place => ({ mark, step: run.data.steps.map((step) => step.mark).lastIndexOf(mark) });
 
 // Where "all events" begins: a linked event, or the story with a little before it, if that is not most of the run.
 function around(run: Run, linked: number, isNear: boolean): Range {
