@@ -314,3 +314,25 @@ if cause lost_barrier; then # A barrier that comes during another one runs after
         return;
     }'
 fi
+if cause write_after_error; then # A server stops after a disk error, because later writes would leave a gap.
+    sed -i 's/uv->errored = true;/__builtin_abort();/' uv*.c
+fi
+if cause unsynced_segment_names; then # Each new name of a segment is durable before the next one is given.
+    within uv_fs.c 'UvFsTruncateAndRenameFile('
+    edit instead 'return 0;' 'return UvFsSyncDir(dir, errmsg);'
+fi
+if cause unsynced_start; then # What an earlier process has left may be only in the page cache, even after a sync.
+    within uv.c 'uvLoad('
+    edit after 'uv = io->impl;' '    if ((rv = UvFsSyncDir(uv->dir, io->errmsg)) != 0) return rv;'
+    within uv_fs.c 'UvFsTruncateAndRenameFile('
+    edit before 'rv = UvOsFsync(fd);' '    char page[4096];
+    for (off_t at = 0, got; at < (off_t)size; at += got) {
+        got = pread(fd, page, sizeof page, at);
+        if (got <= 0 || pwrite(fd, page, (size_t)got, at) != got) __builtin_abort();
+    }'
+fi
+if cause short_segment; then # A batch that a crash has cut off is torn, like one with a wrong checksum.
+    within uv_segment.c 'uvLoadEntriesBatch('
+    edit after '"read data");' '        rv = RAFT_CORRUPT;
+        goto err_after_header_decode;'
+fi
