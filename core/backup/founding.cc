@@ -12,7 +12,6 @@
 namespace wavetank {
 namespace {
 
-constexpr std::size_t kFoundingPieceBytes = std::size_t{256} << 10;
 constexpr std::size_t kPiecesInCommit = 16;
 
 SnapshotMeta snapshot_of(const NewCluster& cluster, const SavedState& state) {
@@ -91,7 +90,7 @@ Recovered founder_of(const NewCluster& cluster, const SavedState& state) {
 
 // The pieces belong to a draft, which a server ignores until the last commit completes it.
 std::optional<Error> found(Store& store, ServerId server, const NewCluster& cluster,
-                           const SavedState& state) {
+                           const SavedState& state, std::size_t piece_bytes) {
     const SnapshotMeta meta = snapshot_of(cluster, state);
     const SnapshotMeta draft{.last = meta.last, .configuration = meta.configuration};
     store.set_identity({cluster.number, server, cluster.members});
@@ -100,7 +99,7 @@ std::optional<Error> found(Store& store, ServerId server, const NewCluster& clus
         write.id = write.id.next();
         write.pieces.clear();
         while (offset < state.data.size() && write.pieces.size() < kPiecesInCommit) {
-            const auto piece = std::string_view(state.data).substr(offset, kFoundingPieceBytes);
+            const auto piece = std::string_view(state.data).substr(offset, piece_bytes);
             write.pieces.push_back({draft, offset, Payload::copy_of(piece)});
             offset += piece.size();
         }

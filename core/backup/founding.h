@@ -50,10 +50,11 @@ std::optional<Error> refuse_recovery(const OtherServers& others);
 // What each of its first members has on its disk. `state.data` is the data of the snapshot.
 Recovered founder_of(const NewCluster& cluster, const SavedState& state);
 
+inline constexpr std::size_t kFoundingPieceBytes = std::size_t{256} << 10;
 // Replaces everything in the store by that, and makes it the store of `server` in the new cluster.
 // This is one step: after a crash or an error the store is the new one, or as it was. Requires that
 // the store was recovered, and that its log does not go beyond `state`.
 std::optional<Error> found(Store& store, ServerId server, const NewCluster& cluster,
-                           const SavedState& state);
+                           const SavedState& state, std::size_t piece_bytes = kFoundingPieceBytes);
 
 }  // namespace wavetank

@@ -24,8 +24,6 @@ Result<OpenedStore> recover(Result<std::unique_ptr<Storage>> storage, const Stor
     return OpenedStore{std::move(storage.value()), std::move(recovered.value())};
 }
 
-// A server that has lost its disk has also lost its votes and entries. So an empty directory is not
-// accepted for a new server unless an option says so.
 Result<OpenedStore> open_storage(const StoreRequest& request, const Deployment& deployment,
                                  const OperatorLog& log) {
     SqliteStorage::Setup setup{.directory = request.data,
@@ -40,14 +38,10 @@ Result<OpenedStore> open_storage(const StoreRequest& request, const Deployment& 
                             },
                         .notice = log,
                         .options = encode_session_limits(limits_of_version_1(deployment.sessions))};
-    if (request.start == StoreRequest::Start::Join) {
-        setup.configuration = Configuration();
-    } else if (request.start == StoreRequest::Start::Create) {
-        setup.opening = SqliteStorage::Opening::OnlyNew;
+    setup = setup_for(request.start, std::move(setup));
+    if (request.start == StoreStart::Create) {
         setup.advice = "leave out --create, which is for the very first start";
-        setup.unproven = true;
-    } else {
-        setup.opening = SqliteStorage::Opening::OnlyOld;
+    } else if (request.start == StoreStart::Again) {
         setup.advice = fmt::format(
             "give --create if the cluster is new and this is the server's very first start; if its "
             "disk was lost, `wavetank client ... member remove {0}`, start it with --join, "

@@ -7,16 +7,13 @@
 
 #include "core/config/deployment.h"
 #include "core/storage/store.h"
+#include "core/storage/store_start.h"
 #include "core/tcp/operator_log.h"
 
 namespace wavetank {
 
 struct StoreRequest {
-    enum class Start : uint8_t {
-        Again,   // there must be a database
-        Create,  // there must be none; the server is a first member
-        Join,    // if there is none, the server waits to be added
-    };
+    using Start = StoreStart;
     std::string data;
     ServerId server;
     Start start = Start::Again;

@@ -15,9 +15,11 @@ class Operator {
 
     void restores() {
         backup();
+        maybe_founds_one_again("operator.creates_one_again", 25);
         const bool two_backups = draws_.happens("operator.two_backups", 40);
         if (two_backups) backup();
         later(RestoreBackup{.may_fail = true});
+        maybe_founds_one_again("operator.restores_one_again", 80);
         if (!draws_.happens("operator.restores_again", 60)) return;
         later(RestoreBackup{.older = two_backups, .may_fail = true});
     }
@@ -28,6 +30,8 @@ class Operator {
                       .again = draws_.happens("operator.recovers_again", 70),
                       .may_fail = true});
         later(ChangeMembership{.add = all_servers(), .may_be_nobody = true});
+        if (draws_.happens("operator.recovers_later", 30))
+            later(Recover{.target = any_server(), .again = true, .may_fail = true});
     }
 
     void fills_disks() {
@@ -74,6 +78,15 @@ class Operator {
  private:
     static Target all_servers() { return {.kind = TargetKind::All, .may_be_nobody = true}; }
     static Target any_server() { return {.kind = TargetKind::Random}; }
+    // The command that has made the first disks is repeated on the new disk of one member. Of fewer
+    // than three founders, it could make a cluster of its own if nobody reaches it in time.
+    void maybe_founds_one_again(const char* draw, uint32_t percent) {
+        const std::size_t founders =
+            setup_.members ? setup_.members->voters.size() : setup_.servers;
+        if (!draws_.happens(draw, percent) || founders < setup_.servers || founders < 3) return;
+        later(SwapDisk{.target = {.kind = TargetKind::Random, .may_be_nobody = true},
+                       .create = true});
+    }
     void backup() { later(MakeBackup{.within = timeout_ * 4, .may_fail = true}); }
     void later(Action action) {
         const uint64_t tenths = draws_.between("operator.pause", {10, 50}, setup_.timeline.size());

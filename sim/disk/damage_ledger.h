@@ -26,6 +26,8 @@ class DamageLedger {
     void begin_commit(std::span<const Write> writes);
     void end_commit() { commits_.back().in_doubt = false; }
     void on_start(ServerId server, const Recovered& found);
+    // The last commit stands for all those of an operator's command, which have left this state.
+    void on_command(const Recovered& left) { commits_.back().after = outline_of(left); }
 
     // True if the files are damaged, or belong to another server.
     bool explains_refusal(ServerId server) const { return hit_ || is_foreign(server); }

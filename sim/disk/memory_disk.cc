@@ -11,13 +11,22 @@ std::optional<Recovered> MemoryDisk::open() {
     // A memory storage is never damaged. If its content does not verify, the server has written it
     // so.
     CHECK(found.ok());
+    // The model does not give out the pieces of an unfinished snapshot.
+    if (!found.value().partial)
+        replay_.emplace(other_storage("in a replay: "), found.value(), durable_snapshot());
     return std::move(found.value());
+}
+
+void MemoryDisk::submit(Write& write) {
+    if (replay_) replay_->submit(write);
+    contents_.submit(write);
 }
 
 WriteId MemoryDisk::sync(std::size_t count) {
     WriteId last;
     if (errors_.write_fails() || errors_.sync_fails()) return last;
     for (std::size_t i = 0; i < count; ++i) last = contents_.sync_one();
+    if (replay_) replay_->commit(count, contents_);
     return last;
 }
 
@@ -34,6 +43,8 @@ std::optional<Payload> MemoryDisk::read_snapshot(LogIndex index, Payload::Part p
 }
 
 void MemoryDisk::crash(const Crash& crash) {
+    if (replay_) replay_->finish(contents_);
+    replay_.reset();
     read_failed_ = false;
     const std::size_t pending = contents_.pending();
     MemoryStorage::Survivors survivors;

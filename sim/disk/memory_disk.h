@@ -1,7 +1,8 @@
 // A disk with the model of a storage: fast, and without bits that could be damaged. Its calls can
-// fail.
+// fail. Some of its commits are replayed on a production storage.
 #pragma once
 
+#include "sim/disk/commit_replay.h"
 #include "sim/disk/node_disk.h"
 
 namespace wavetank {
@@ -11,7 +12,7 @@ class MemoryDisk final : public NodeDisk {
     explicit MemoryDisk(const Setup& setup) : NodeDisk(setup) {}
 
     bool has_files() const override { return false; }
-    void submit(Write& write) override { contents_.submit(write); }
+    void submit(Write& write) override;
     WriteId sync(std::size_t count) override;
     std::optional<EntryRange> read_entries(LogIndex first, uint32_t count) override;
     std::optional<Payload> read_snapshot(LogIndex index, Payload::Part part) override;
@@ -22,6 +23,7 @@ class MemoryDisk final : public NodeDisk {
  private:
     std::optional<Recovered> open() override;
 
+    std::optional<CommitReplay> replay_;  // while the server runs
     FailingCalls errors_;
     bool read_failed_ = false;  // since the last start
 };

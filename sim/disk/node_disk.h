@@ -11,6 +11,7 @@
 #include "core/base/sizes.h"
 #include "sim/disk/disk_change.h"
 #include "sim/disk/disk_quality.h"
+#include "sim/disk/sqlite_host.h"
 #include "sim/kernel/chance.h"
 #include "sim/storage/memory_storage.h"
 #include "sim/storage/storage_defect.h"
@@ -68,9 +69,14 @@ class NodeDisk {
     };
     virtual void crash(const Crash& crash) = 0;
     // Replaces the disk by an empty one. Requires that the server is down.
-    void wipe() { replace(Recovered{}, Payload()); }
-    // The same, but the new disk has this state, and the content of its snapshot.
-    virtual void replace(const Recovered& initial, const Payload& snapshot);
+    virtual void wipe();
+    // Runs the command, and takes over what it has left. Requires that the server is down, and for
+    // a command that works on the present data, that the disk is sound. Reports an error as a
+    // defect, and returns false then.
+    virtual bool run(const DiskCommand& command);
+    // Runs a command that is for a new disk on a copy of this one, and reports it if that does
+    // harm.
+    void try_by_mistake(const DiskCommand& command);
     struct Change {
         const DiskChange& what;  // not Slow
         bool server_runs = false;
@@ -90,6 +96,13 @@ class NodeDisk {
     uint64_t draw(ChanceKind kind, uint64_t ordinal) const {
         return chance_.draw(kind, server_.value() - 1, ordinal);
     }
+    // For a production storage beside this disk. Each call draws another one. Its lines of the
+    // trace begin with `purpose`.
+    SqliteHost::Setup other_storage(const char* purpose);
+    // The durable state without an unfinished snapshot, and the content of its snapshot.
+    Recovered durable_state() const;
+    Payload durable_snapshot() const;
+    bool run_on(SqliteHost& host, const DiskCommand& command);
 
     const DiskQuality quality_;
     MemoryStorage contents_;
@@ -98,7 +111,11 @@ class NodeDisk {
  private:
     const ServerId server_;
     const Chance& chance_;
+    const StorageDefectSink report_;
+    const StorageTrace trace_;
+    const Sizes sizes_;
     MemoryStorage saved_;
+    uint64_t draws_ = 0;  // of kind SqliteDisk, after the one for the disk's own storage
 };
 
 }  // namespace wavetank

@@ -106,9 +106,19 @@ void ProductionDisk::crash(const Crash& crash) {
     state_ = host_.crash(drawn, contents_);
 }
 
-void ProductionDisk::replace(const Recovered& initial, const Payload& snapshot) {
-    NodeDisk::replace(initial, snapshot);
-    host_.wipe(initial, snapshot);
+void ProductionDisk::wipe() {
+    NodeDisk::wipe();
+    host_.wipe();
+}
+
+// The model cannot say what a command makes of damage that nobody has noticed, so that is undone.
+bool ProductionDisk::run(const DiskCommand& command) {
+    if (command.start != StoreStart::Again) {
+        host_.erase();
+    } else if (host_.is_damaged()) {
+        host_.wipe(durable_state(), durable_snapshot());
+    }
+    return run_on(host_, command);
 }
 
 std::optional<Error> ProductionDisk::change(const Change& change) {

@@ -21,7 +21,8 @@ class ProductionDisk final : public NodeDisk {
     bool seal_due() const override { return host_.seal_due(); }
     bool seal() override { return host_.seal(); }
     void crash(const Crash& crash) override;
-    void replace(const Recovered& initial, const Payload& snapshot) override;
+    void wipe() override;
+    bool run(const DiskCommand& command) override;
     std::optional<Error> change(const Change& change) override;
     void check_leftovers() override {
         host_.read_back(contents_);

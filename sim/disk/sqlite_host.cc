@@ -27,7 +27,6 @@
 namespace wavetank {
 namespace {
 
-constexpr uint64_t kCluster = 1;
 constexpr uint32_t kLogBytes = 256 << 10;  // small, so that SQLite's log often starts again
 constexpr uint64_t kComparedEvery = 64;
 // A side trial costs as much as dozens of commits. The first one follows within this number of
@@ -55,12 +54,27 @@ Result<std::unique_ptr<Store>> as_store(Result<std::unique_ptr<Storage>> opened)
     return std::unique_ptr<Store>(std::move(opened.value()));
 }
 
+// For each storage apart: a commit that only the model has met proves nothing about the others.
+void probe_commit(std::span<const Write> writes, bool log_files) {
+    for (const Write& write : writes) {
+        if (!removes_entries(write)) continue;
+        const bool is_later = &write != writes.data();
+        if (log_files) {
+            if (write.truncate_from) SOMETIMES("log files commit a truncation");
+            if (is_later) SOMETIMES("log files remove entries after another write of one commit");
+        } else {
+            if (write.truncate_from) SOMETIMES("SQLite commits a truncation");
+            if (is_later) SOMETIMES("SQLite removes entries after another write of one commit");
+        }
+    }
+}
+
 // Small files, so that the log often continues in another one.
 LogFileStorage::Setup storage_setup(const SqliteHost::Setup& host, SimDisk& disk,
                                     const std::string& vfs) {
     SqliteStorage::Setup database;
     database.directory = kSqliteDirectory;
-    database.cluster = kCluster;
+    database.cluster = host.cluster;
     database.server = host.server;
     database.vfs = vfs;
     database.page_bytes = 1024;
@@ -73,29 +87,36 @@ LogFileStorage::Setup storage_setup(const SqliteHost::Setup& host, SimDisk& disk
 
 }  // namespace
 
-SqliteHost::SqliteHost(const Setup& setup, const Recovered& initial, const Payload& snapshot)
+SqliteHost::SqliteHost(const Setup& setup)
     : setup_(setup),
       disk_(
           setup.seed,
           {.short_writes = true, .garbage = true, .destroyed_sectors = !setup.powersafe_overwrite}),
       vfs_(disk_, fmt::format("wavetank_sim_{}", fmt::ptr(&disk_))),
       commits_before_trial_(below(mix(setup.seed, 0), kCommitsBeforeTrial)) {
-    CHECK(!initial.partial);
     SimVfs::seed_sqlite(setup.seed);
     disk_.account_in(&ledger_);
+}
+
+SqliteHost::SqliteHost(const Setup& setup, const Recovered& initial, const Payload& snapshot)
+    : SqliteHost(setup) {
+    CHECK(!initial.partial);
     open_new(initial.configuration);
     write_initial(initial, snapshot);
     saved_.image = disk_.image();
     saved_.ledger = ledger_;
+    saved_.cluster = setup.cluster;
 }
 
 void SqliteHost::write_initial(const Recovered& initial, const Payload& snapshot) {
     Write write;
     write.id = WriteId(1);
     write.hard_state = initial.hard_state;
-    if (initial.snapshot) {
-        write.pieces.push_back({*initial.snapshot, 0, snapshot});
+    // A log can only begin at a snapshot. If the given one is later, a second write replaces that.
+    if (initial.snapshot && initial.base.index) {
         write.snapshot = initial.snapshot;
+        write.snapshot->last = initial.base;
+        write.pieces.push_back({*write.snapshot, 0, snapshot});
         write.compaction = Compaction{initial.base, true};
     }
     std::vector<Entry> chunk;
@@ -106,17 +127,24 @@ void SqliteHost::write_initial(const Recovered& initial, const Payload& snapshot
             EntryRange::of(initial.base.index.plus(i + 2 - chunk.size()), chunk));
         chunk.clear();
     }
-    if (storage_) {
+    if (!storage_) return;
+    submit(write);
+    if (initial.snapshot && initial.snapshot->index() > initial.base.index) {
+        write.clear();
+        write.id = WriteId(2);
+        write.pieces.push_back({*initial.snapshot, 0, snapshot});
+        write.snapshot = initial.snapshot;
         submit(write);
-        (void)sync_one();  // reports its failure
-        queue_.clear();
     }
+    (void)sync(queue_.size());  // reports its failure
+    queue_.clear();
 }
 
-SqliteHost::Opened SqliteHost::open_at(const Place& place,
-                                       const Configuration& configuration) const {
+SqliteHost::Opened SqliteHost::open_at(const Place& place, const Configuration& configuration,
+                                       std::optional<StoreStart> start) const {
     LogFileStorage::Setup setup = storage_setup(setup_, place.disk, place.vfs);
     setup.database.configuration = configuration;
+    if (start) setup.database = setup_for(*start, std::move(setup.database));
     return setup_.log_files ? as_store(LogFileStorage::open(setup))
                             : as_store(SqliteStorage::open(setup.database));
 }
@@ -252,6 +280,7 @@ bool SqliteHost::sync(std::size_t count) {
         return false;
     }
     ledger_.end_commit();
+    probe_commit(writes, setup_.log_files);
     uint64_t bytes = 0;
     compare_due_ = false;
     for (const Write& written : writes) {
@@ -338,6 +367,11 @@ void SqliteHost::make_side_trial(const MemoryStorage& shadow) {
 void SqliteHost::read_back(const MemoryStorage& shadow) {
     const std::string wrong = storage_ && is_sound() ? read_back_all(*storage_, shadow) : "";
     if (!wrong.empty()) report({.what = wrong});
+}
+
+void SqliteHost::verify(const MemoryStorage& shadow) {
+    read_back(shadow);
+    judge(look(), shadow);
 }
 
 void SqliteHost::lose_power() {
@@ -521,19 +555,29 @@ DiskState SqliteHost::crash(const Crash& crash, MemoryStorage& shadow) {
     return settle(look());
 }
 
-void SqliteHost::wipe(const Recovered& initial, const Payload& snapshot) {
-    CHECK(queue_.empty());
-    storage_.reset();
+void SqliteHost::mend() {
     aimed_.reset();
     disk_.fail({});
     disk_.limit(std::nullopt);
+}
+
+void SqliteHost::erase() {
+    CHECK(queue_.empty());
+    storage_.reset();
+    mend();
+    ledger_ = {};
     disk_.replace({});
     damaged_ = false;
     unsealed_ = cached_ = false;
     may_be_older_ = false;
     before_doubt_.reset();
+}
+
+void SqliteHost::wipe(const Recovered& initial, const Payload& snapshot) {
+    erase();
     open_new(initial.configuration);
-    if (!initial.configuration.all().empty()) write_initial(initial, snapshot);
+    if (!initial.configuration.all().empty() || initial.hard_state != HardState())
+        write_initial(initial, snapshot);
 }
 
 // Changes nothing if the given place does not exist. Without a given place this is no error, also
@@ -593,7 +637,8 @@ void SqliteHost::save(const MemoryStorage& shadow) {
               .damaged = damaged_,
               .unsealed = unsealed,
               .may_be_older = may_be_older_ || (damaged_ && unsealed),
-              .before_doubt = before_doubt_};
+              .before_doubt = before_doubt_,
+              .cluster = setup_.cluster};
     if (failed_writes_ > 0) saved_.before_doubt = shadow.recover().value();
 }
 
@@ -612,9 +657,7 @@ Result<DiskState> SqliteHost::change(const DiskChange& change, const MemoryStora
             disk_.limit(disk_.bytes_used());
             return DiskState::Sound;
         case DiskChangeKind::Mend:
-            aimed_.reset();
-            disk_.fail({});
-            disk_.limit(std::nullopt);
+            mend();
             return DiskState::Sound;
         case DiskChangeKind::Rot:
             may_be_older_ |= damaged_ || unsealed_ || change.bits > 1;
@@ -650,10 +693,13 @@ Result<DiskState> SqliteHost::change(const DiskChange& change, const MemoryStora
     storage_.reset();
     const Copy copy = change.kind == DiskChangeKind::Lose ? Copy()
                       : change.kind == DiskChangeKind::Clone
-                          ? Copy{.image = other->disk_.image(), .ledger = other->ledger_}
+                          ? Copy{.image = other->disk_.image(),
+                                 .ledger = other->ledger_,
+                                 .cluster = other->setup_.cluster}
                           : saved_;
     disk_.replace(copy.image);
     ledger_ = copy.ledger;
+    setup_.cluster = copy.cluster;
     if (change.kind == DiskChangeKind::Lose) return DiskState::Lost;
     return judge(look(), shadow);
 }

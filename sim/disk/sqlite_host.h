@@ -26,6 +26,7 @@
 #include "core/storage/store.h"
 #include "sim/disk/damage_ledger.h"
 #include "sim/disk/disk_change.h"
+#include "sim/disk/disk_command.h"
 #include "sim/disk/sim_disk.h"
 #include "sim/disk/sim_vfs.h"
 #include "sim/storage/memory_storage.h"
@@ -43,7 +44,10 @@ class SqliteHost {
         StorageDefectSink report;  // is told of the first defect of the storage
         StorageTrace trace = {};
         Sizes sizes = {};
+        uint64_t cluster = 1;
     };
+    // With an empty disk, on which only `run` is possible.
+    explicit SqliteHost(const Setup& setup);
     // Starts with `initial`, all of it durable, and with the content of its snapshot, if it has
     // one. Requires that `initial` has no unfinished snapshot.
     SqliteHost(const Setup& setup, const Recovered& initial, const Payload& snapshot = Payload());
@@ -70,6 +74,8 @@ class SqliteHost {
     void compare(const MemoryStorage& shadow);
     // Reads the whole log, and compares it with `shadow`.
     void read_back(const MemoryStorage& shadow);
+    // The same, and compares what a start would find.
+    void verify(const MemoryStorage& shadow);
     // Checks that the storage removes what it no longer uses, from its database and from its
     // folder. It must be the last call to this host.
     void check_leftovers();
@@ -78,6 +84,7 @@ class SqliteHost {
     [[nodiscard]] bool seal();
     // The server is down: its next start opens the files again.
     void close() { storage_.reset(); }
+    bool is_open() const { return storage_ != nullptr; }
     // True if a read has found damage. The server must stop then.
     bool found_damage() const { return storage_ && storage_->damage().has_value(); }
 
@@ -101,6 +108,15 @@ class SqliteHost {
     // Replaces the disk by a new one; by default that of a server that waits to be added.
     void wipe(const Recovered& initial = {}, const Payload& snapshot = Payload());
 
+    // Replaces the disk by one without files.
+    void erase();
+    bool is_damaged() const { return damaged_; }
+    // Runs the command, with an end of all errors of the disk. If it `may_interrupt`, the power may
+    // fail meanwhile, and the command is then repeated. Requires that the server is down.
+    std::optional<Error> run(const DiskCommand& command, uint64_t bits, bool may_interrupt);
+    // What a start finds after `run` and a power cut.
+    Result<MemoryStorage> left_by_command();
+
     bool is_full() const { return disk_.is_limited(); }
     // Fail, Fill, Mend, Rot, Misplace and Save are possible at any time. The other changes replace
     // the whole disk and require that the server is down; Clone copies the disk of `other`. For
@@ -119,7 +135,14 @@ class SqliteHost {
         SimDisk& disk;
         std::string vfs;  // of this disk
     };
-    Opened open_at(const Place& place, const Configuration& configuration) const;
+    Opened open_at(const Place& place, const Configuration& configuration,
+                   std::optional<StoreStart> start = {}) const;
+    struct Attempt {
+        bool opened = false;
+        std::optional<Error> error = {};
+    };
+    Attempt attempt(const DiskCommand& command, uint64_t bits);
+    void mend();
     void make_side_trial(const MemoryStorage& shadow);
     void write_initial(const Recovered& initial, const Payload& snapshot);
     void open_new(const Configuration& configuration);
@@ -150,7 +173,7 @@ class SqliteHost {
     void save(const MemoryStorage& shadow);
     DiskState judge(const Result<Recovered>& found, const MemoryStorage& shadow);
 
-    const Setup setup_;
+    Setup setup_;  // only a command or a replaced disk changes it, and only its cluster
     DamageLedger ledger_;
     SimDisk disk_;
     SimVfs vfs_;
@@ -164,6 +187,7 @@ class SqliteHost {
         bool unsealed = false;
         bool may_be_older = false;
         std::optional<Recovered> before_doubt = {};
+        uint64_t cluster = 1;
     };
     Copy saved_;
     bool compare_due_ = false;

@@ -24,4 +24,9 @@ inline uint64_t bytes_of(const Write& write) {
     return bytes;
 }
 
+// True if it may remove entries that no snapshot contains.
+inline bool removes_entries(const Write& write) {
+    return write.truncate_from || (write.compaction && write.compaction->whole_log);
+}
+
 }  // namespace wavetank

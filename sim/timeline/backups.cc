@@ -7,7 +7,10 @@
 #include <span>
 #include <utility>
 
+#include "core/backup/store_commands.h"
 #include "core/env/request_id.h"
+#include "sim/disk/node_disk.h"
+#include "sim/disk/recovered_difference.h"
 #include "sim/record/oracles.h"
 #include "sim/setup/start.h"
 
@@ -15,6 +18,20 @@ namespace wavetank {
 namespace {
 
 constexpr Duration kBackupPoll = milliseconds(1);
+
+// Simulated states are small. So the pieces are, too, and a command may need several commits.
+std::size_t piece_bytes_for(uint64_t state_bytes, uint64_t bits) {
+    return 1 + state_bytes / (1 + below(bits, 40));
+}
+
+// Requires that the disk is fit for a recovery, so an error is a violation.
+Result<SavedState> judge_replay(ServerId server, Result<SavedState> saved, LogIndex last) {
+    if (!saved.ok())
+        return Error{phrase("cannot recover from server {}: {}", server, saved.error().message)};
+    if (saved.value().last.index == last) return saved;
+    return Error{phrase("the recovery ends with entry {}, but server {} has entries up to {}",
+                        saved.value().last.index, server, last)};
+}
 
 }  // namespace
 
@@ -141,9 +158,33 @@ std::string Backups::restore(const RestoreBackup& step) {
     if (parts_.real != nullptr) {
         return begin_real_cluster(parts_.real->restore(backup.state, backup.began), members);
     }
+    highest_term_ = highest_term();
+    ++clusters_;
+    const auto command = [this, state = backup.state](ServerId server) {
+        return restore_command(server, state);
+    };
+    for (const ServerId server : members.all()) {
+        if (!parts_.world.disk_of(server.value() - 1).run(command(server)))
+            return violation(phrase("restore fails on the new disk of server {}", server));
+    }
     return begin_cluster(backup.state,
-                         restored_cluster(++clusters_, members, backup.state, operator_clock()),
-                         {.complete_until = backup.began});
+                         restored_cluster(clusters_, members, backup.state, operator_clock()),
+                         {.complete_until = backup.began}, command);
+}
+
+// `backup` must outlive the command.
+DiskCommand Backups::restore_command(ServerId server, const SavedState& backup) const {
+    const NewCluster cluster =
+        restored_cluster(clusters_, initial_members(parts_.setup), backup, operator_clock());
+    const auto work = [this, server, cluster, &backup](Store& store, const Recovered& disk,
+                                                       uint64_t bits) -> std::optional<Error> {
+        const Result<bool> done =
+            restore_store({server, store, disk, piece_bytes_for(backup.data.size(), bits)}, cluster,
+                          backup, *parts_.setup.machine());
+        if (!done.ok()) return done.error();
+        return done.value() ? std::nullopt : std::optional(Error{"it has the data of a server"});
+    };
+    return {"restore", StoreStart::Join, cluster.number, cluster.members, work};
 }
 
 void Backups::begin(const Recover& recover, const Done& done) {
@@ -224,38 +265,47 @@ std::string Backups::recover_from(uint32_t position, const Recover& step) {
         return begin_real_cluster(parts_.real->recover_from(position),
                                   Configuration::of_voters({node.id()}));
     }
-    ReplicatedState state(parts_.setup.machine());
+    highest_term_ = highest_term();
+    const NewCluster cluster = recovered_cluster(
+        ++clusters_, node.id(), node.storage().hard_state().current_term, operator_clock());
     Successor successor;
-    const auto note = [&](LogIndex index, const Entry& entry, bool executed) {
-        const auto command =
-            executed ? decode_session_command(entry.payload.bytes()) : std::nullopt;
-        const std::string* reply =
-            command ? state.sessions().find(command->session, command->sequence).reply : nullptr;
-        successor.replayed.push_back({index, entry, executed, reply != nullptr ? reply->size() : 0,
-                                      state.sessions().time()});
-    };
-    const Result<SavedState> saved = replay_disk(node, note, state);
+    const Result<SavedState> saved = run_recover(position, successor);
     if (!saved.ok()) return violation(saved.error().message);
-    const Term term = node.storage().hard_state().current_term;
-    return begin_cluster(saved.value(),
-                         recovered_cluster(++clusters_, node.id(), term, operator_clock()),
-                         std::move(successor));
+    return begin_cluster(saved.value(), cluster, std::move(successor), {});
 }
 
-// Requires that the disk is fit for a recovery, so an error is a violation.
-Result<SavedState> Backups::replay_disk(const Node& node, const Replayed& replayed,
-                                        ReplicatedState& state) const {
-    const Result<Recovered> disk = node.storage().recover();
-    Payload snapshot;
-    if (const std::optional<SnapshotMeta>& meta = node.storage().snapshot(); meta && disk.ok())
-        snapshot = node.storage().read_snapshot(meta->index(), {0, meta->bytes}).value();
-    Result<SavedState> saved =
-        disk.ok() ? replay(disk.value(), snapshot.bytes(), state, replayed) : disk.error();
-    if (!saved.ok())
-        return Error{phrase("cannot recover from server {}: {}", node.id(), saved.error().message)};
-    if (saved.value().last.index == node.storage().last_index()) return saved;
-    return Error{phrase("the recovery ends with entry {}, but server {} has entries up to {}",
-                        saved.value().last.index, node.id(), node.storage().last_index())};
+// Returns the state that the command has saved, or the violation.
+Result<SavedState> Backups::run_recover(uint32_t position, Successor& successor) {
+    const ServerId id = parts_.world.node(position).id();
+    const LogIndex last = parts_.world.node(position).storage().last_index();
+    Result<SavedState> saved = Error{"its storage cannot be opened"};
+    const auto work = [&](Store& store, const Recovered& disk,
+                          uint64_t bits) -> std::optional<Error> {
+        ReplicatedState state(parts_.setup.machine());
+        successor.replayed.clear();
+        const auto note = [&](LogIndex index, const Entry& entry, bool executed) {
+            const auto command =
+                executed ? decode_session_command(entry.payload.bytes()) : std::nullopt;
+            const std::string* reply =
+                command ? state.sessions().find(command->session, command->sequence).reply
+                        : nullptr;
+            successor.replayed.push_back({index, entry, executed,
+                                          reply != nullptr ? reply->size() : 0,
+                                          state.sessions().time()});
+        };
+        StoppedServer server{id, store, disk,
+                             piece_bytes_for(disk.snapshot ? disk.snapshot->bytes : 0, bits)};
+        saved = replay_store(server, state, note);
+        if (!saved.ok()) return saved.error();
+        server.piece_bytes = piece_bytes_for(saved.value().data.size(), bits);
+        const Result<NewCluster> done =
+            recover_store(server, clusters_, saved.value(), state.machine(), operator_clock());
+        return done.ok() ? std::nullopt : std::optional(done.error());
+    };
+    const bool done =
+        parts_.world.disk_of(position).run({.name = "recover", .cluster = clusters_, .work = work});
+    if (!done && saved.ok()) saved = Error{"its disk is not usable afterwards"};
+    return judge_replay(id, std::move(saved), last);
 }
 
 // The trial is for Wavetank's code. Another application need not be able to save its state in a
@@ -279,7 +329,13 @@ void Backups::try_recoveries() {
 // Returns the problem. Only a scenario's initial state can be further ahead than kTermsLeftOut.
 std::string Backups::try_recovery(const Node& node, Term highest) {
     ReplicatedState state(parts_.setup.machine());
-    const Result<SavedState> saved = replay_disk(node, {}, state);
+    const Result<Recovered> disk = node.storage().recover();
+    if (!disk.ok()) return disk.error().message;
+    Payload snapshot;
+    if (const std::optional<SnapshotMeta>& meta = disk.value().snapshot)
+        snapshot = node.storage().read_snapshot(meta->index(), {0, meta->bytes}).value();
+    const Result<SavedState> saved = judge_replay(
+        node.id(), replay(disk.value(), snapshot.bytes(), state), node.storage().last_index());
     if (!saved.ok()) return saved.error().message;
     const Term term = node.storage().hard_state().current_term;
     const NewCluster cluster = recovered_cluster(clusters_ + 1, node.id(), term, operator_clock());
@@ -323,18 +379,28 @@ Instant Backups::operator_clock() const {
     return parts_.world.now() + kFrom1970 + waited_;
 }
 
+// Requires that the commands have run on the disks of the members.
 std::string Backups::begin_cluster(const SavedState& state, const NewCluster& cluster,
-                                   Successor successor) {
+                                   Successor successor, World::Founding again) {
     const Recovered founder = founder_of(cluster, state);
+    for (const ServerId server : cluster.members.all()) {
+        const Result<Recovered> disk = parts_.world.node(server.value() - 1).storage().recover();
+        const std::string wrong =
+            disk.ok() ? differing_parts({disk.value(), founder}) : disk.error().message;
+        if (wrong.empty()) continue;
+        return violation(
+            phrase("the command has not left the first state of the new cluster on the disk of "
+                   "server {}; the difference is in: {}",
+                   server, wrong));
+    }
     waited_ = waited_ + wait_after_founding(cluster, operator_clock());
-    highest_term_ = highest_term();
     const Result<uint64_t> digest = judge_founder(state, founder, highest_term_);
     if (!digest.ok()) return violation(digest.error().message);
     successor.snapshot = founder.snapshot.value();
     successor.machine_digest = digest.value();
     World& world = parts_.world;
     if (world.observer() != nullptr) world.observer()->on_new_cluster(successor);
-    world.begin_cluster(founder, Payload::copy_of(state.data));
+    world.begin_cluster(founder, std::move(again));
     earlier_operations_ = parts_.clients.history().operations().size();
     parts_.clients.forget_sessions();
     parts_.faults.start_new_cluster();

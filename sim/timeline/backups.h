@@ -1,5 +1,5 @@
 // The steps with which an operator makes a backup, restores it, or recovers from one server. They
-// use the production code of core/backup. Each takes time, in which the timeline waits.
+// run the code of core/backup on the simulated disks. Each takes time, in which the timeline waits.
 //
 // A new cluster has another number, so its clients must start again. Here they first end their open
 // operations, with or without an answer. Then all servers crash, and start with new disks.
@@ -74,15 +74,15 @@ class Backups {
     std::string recover_again(uint32_t position, const Recover& step);
     std::string why_unfit(uint32_t position) const;
     std::string recover_from(uint32_t position, const Recover& step);
-    Result<SavedState> replay_disk(const Node& node, const Replayed& replayed,
-                                   ReplicatedState& state) const;
+    Result<SavedState> run_recover(uint32_t position, Successor& successor);
+    DiskCommand restore_command(ServerId server, const SavedState& backup) const;
     std::string try_recovery(const Node& node, Term highest);
     Term highest_term() const;
     Result<uint64_t> judge_founder(const SavedState& state, const Recovered& founder,
                                    Term highest) const;
     Instant operator_clock() const;
     std::string begin_cluster(const SavedState& state, const NewCluster& cluster,
-                              Successor successor);
+                              Successor successor, World::Founding again);
     std::string begin_real_cluster(const std::optional<RealServers::Founding>& founding,
                                    const Configuration& members);
 

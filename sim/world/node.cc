@@ -112,9 +112,9 @@ void Node::wipe() {
     if (world_.observer() != nullptr) world_.observer()->on_wiped(id());
 }
 
-void Node::replace_disk(const Recovered& initial, const Payload& snapshot) {
+NodeDisk& Node::disk() {
     CHECK(!running());
-    server_->disk()->replace(initial, snapshot);
+    return *server_->disk();
 }
 
 std::optional<Error> Node::change_disk(const DiskChange& change, Node* other) {

@@ -100,8 +100,8 @@ class Node {
     // Requires !running() and Capabilities::starts_empty. The node then has an empty disk, and
     // starts as a new server that waits to be added.
     void wipe();
-    // The same, but the new disk has this state and this snapshot, and no observer is told.
-    void replace_disk(const Recovered& initial, const Payload& snapshot);
+    // For an operator. Requires !running() and Capabilities::shows_core. No observer is told.
+    NodeDisk& disk();
     MachineUse machine_use() const { return server_->machine_use(); }
     bool may_lead() const { return options_.priority > 0 && machine_use() != MachineUse::None; }
     // A witness has priority 0 instead of its own. Requires !running().

@@ -32,6 +32,8 @@
 
 namespace wavetank {
 
+struct DiskCommand;
+
 // The clients' side: receives replies and the timers that it requested. Positions of clients count
 // from 0.
 class ClientPort {
@@ -126,12 +128,17 @@ class World {
     std::optional<Error> change_disk(uint32_t position, const DiskChange& change);
     // To be called when a server with a bad disk was replaced.
     void on_replaced(uint32_t position);
-    // Has no effect on a node that runs. `create`: the disk is made as for a new cluster.
+    // Has no effect on a node that runs. `create`: an operator then repeats on it the command
+    // that has made the first disks of this cluster.
     void wipe(uint32_t position, bool create = false);
-    // Replaces the cluster by a new one, whose members have `founder` and the snapshot `data` on
-    // their disks. The other servers wait to be added. All are down before and afterwards. The new
-    // cluster has another number, so it refuses all messages of the old one, as its clients do.
-    void begin_cluster(const Recovered& founder, const Payload& data);
+    // See Node::disk.
+    NodeDisk& disk_of(uint32_t position) { return nodes_[position]->disk(); }
+    // Replaces the cluster by a new one, whose members have `founder` on their disks already. The
+    // other servers wait to be added. All are down before and afterwards. The new cluster has
+    // another number, so it refuses all messages of the old one, as its clients do. `again` makes
+    // the disk of a first member once more; without it, that is `serve --create`.
+    using Founding = std::function<DiskCommand(ServerId)>;
+    void begin_cluster(const Recovered& founder, Founding again);
     // The same without changing any disk. Its state ends with the entry `applied`.
     void begin_cluster(const Configuration& founders, LogIndex applied);
     // Sends an operator's request directly to a server, without the network. The format of `body`
@@ -323,7 +330,8 @@ class World {
     std::optional<HoldUps> hold_ups_;
     Configurations::Placed committed_;
     Configuration founders_;  // the first members of the present cluster
-    uint32_t cluster_ = 0;    // the number of earlier clusters; the token of each message's event
+    Founding found_again_;
+    uint32_t cluster_ = 0;  // the number of earlier clusters; the token of each message's event
     MemberHistory member_history_;
     MessageLoad library_traffic_;
     // The replies to the operators' requests, by request number from 1 on.

@@ -1,4 +1,7 @@
 // Faults of the nodes' disks, with their lines in the trace.
+#include <fmt/format.h>
+
+#include "sim/disk/node_disk.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -46,11 +49,21 @@ void World::wipe(uint32_t position, bool create) {
     if (node.running()) return;
     digest_.add(position);
     if (tracing()) trace_fault(node, FaultKind::Disk, "its disk is replaced by an empty one");
+    if (!create) return node.wipe();
+    const DiskCommand command =
+        found_again_ && founders_.contains(node.id())
+            ? found_again_(node.id())
+            : DiskCommand{
+                  .name = "serve --create", .start = StoreStart::Create, .members = founders_};
+    node.disk().try_by_mistake(command);
     node.wipe();
-    if (!create) return;
     reached_ = {};
-    if (tracing()) trace_fault(node, FaultKind::Disk, "it is created as if the cluster were new");
-    node.replace_disk({.configuration = founders_, .hard_state = {.unproven = true}}, Payload());
+    if (tracing()) {
+        trace_fault(
+            node, FaultKind::Disk,
+            fmt::format("`{}` runs on it, as if the cluster were new", command.name).c_str());
+    }
+    node.disk().run(command);
 }
 
 void World::begin_cluster(const Configuration& founders, LogIndex applied) {
@@ -62,12 +75,13 @@ void World::begin_cluster(const Configuration& founders, LogIndex applied) {
     reached_ = {};
 }
 
-void World::begin_cluster(const Recovered& founder, const Payload& data) {
+void World::begin_cluster(const Recovered& founder, Founding again) {
     begin_cluster(founder.configuration, founder.base.index);
-    digest_.add(founder.base.index.value(), data.digest());
+    digest_.add(founder.base.index.value(), founder.snapshot.value().digest);
+    found_again_ = std::move(again);
     for (const auto& node : nodes_) {
         const bool member = founders_.contains(node->id());
-        node->replace_disk(member ? founder : Recovered{}, member ? data : Payload());
+        if (!member) node->disk().wipe();
         if (!tracing()) continue;
         trace_fault(*node, FaultKind::Disk,
                     member ? "its disk now has the first state of a new cluster"

@@ -13,7 +13,7 @@
 #include "core/process/durable_file.h"
 #include "core/process/private_files.h"
 #include "core/quorum/configuration.h"
-#include "core/storage/sqlite_storage.h"
+#include "core/storage/store_start.h"
 #include "core/tcp/sockets/listener.h"
 #include "core/tcp/tcp_server.h"
 #include "core/tls/credentials.h"
@@ -69,11 +69,10 @@ Result<std::unique_ptr<SqliteStorage>> open_storage(const Election::Setup& setup
                                  .server = ServerId(setup.id),
                                  .configuration = Configuration::of_voters(voters),
                                  .vfs = ""};
-    if (setup.join) storage.configuration = Configuration();
-    storage.unproven = setup.create;
-    storage.opening = setup.create ? SqliteStorage::Opening::OnlyNew
-                      : setup.join ? SqliteStorage::Opening::NewOrOld
-                                   : SqliteStorage::Opening::OnlyOld;
+    storage = setup_for(setup.create ? StoreStart::Create
+                        : setup.join ? StoreStart::Join
+                                     : StoreStart::Again,
+                        std::move(storage));
     storage.advice = setup.create
                          ? "`create` is only for the very first start"
                          : "set `create` if this is the very first start of this member; if its "

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <thread>
 
-#include "core/backup/claim.h"
+#include "core/backup/store_commands.h"
 #include "core/process/ownership.h"
 #include "core/service/deployed.h"
 #include "core/service/server_store.h"
@@ -44,15 +44,11 @@ Instant time_of_founding() {
     return {std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count()};
 }
 
-std::optional<Error> found_and_wait(Store& store, ServerId server, const NewCluster& cluster,
-                                    const SavedState& state) {
-    if (auto error = found(store, server, cluster, state)) return error;
+void wait_for_terms(const NewCluster& cluster) {
     std::this_thread::sleep_for(
         std::chrono::nanoseconds(wait_after_founding(cluster, time_of_founding()).nanos));
-    return std::nullopt;
 }
 
-// Until the last step, the directory is that of a server that waits to be added.
 std::optional<Error> restore_server(MakeMachine machine, const RestoreCall& call,
                                     const Backup& backup, const DataBeside& beside) {
     ReplicatedState state(machine());
@@ -66,35 +62,24 @@ std::optional<Error> restore_server(MakeMachine machine, const RestoreCall& call
         if (!had_data || refuse_without_permission(call.data)) return opened.error();
         return Error{opened.error().message + "\na backup is restored into a new folder"};
     }
-    Store& store = *opened.value().store;
-    const Recovered& disk = opened.value().recovered;
     const NewCluster cluster = restored_cluster(
         call.deployment.cluster, call.deployment.configuration(), backup.state, time_of_founding());
-    if (disk.entries.empty() && disk.snapshot == founder_of(cluster, backup.state).snapshot) {
-        // Another cluster may have used terms since the first restore.
-        if (!disk.hard_state.unproven || disk.hard_state.current_term >= cluster.first_term)
-            return std::nullopt;
-        Write write;
-        write.id = WriteId(1);
-        write.hard_state = founder_of(cluster, backup.state).hard_state;
-        const Result<WriteId> done = store.commit(std::span(&write, 1));
-        return done.ok() ? store.seal() : done.error();
-    }
-    if (disk.snapshot || !disk.entries.empty() || disk.hard_state.current_term) {
-        return Error{
-            fmt::format("{} has the data of a server; a backup is restored into a new "
-                        "folder",
-                        call.data)};
-    }
-    if (auto error = claim(store, state.machine())) return error;
-    if (beside.restorer) {
+    const auto restore_parts = [&]() -> std::optional<Error> {
+        if (!beside.restorer) return std::nullopt;
         const Result<Backup> again = read_backup(call.backup, beside.restorer(call.data));
         if (!again.ok()) return again.error();
-        if (again.value().state.last != backup.state.last) {
-            return Error{call.backup + " was replaced meanwhile"};
-        }
-    }
-    return found_and_wait(store, call.server, cluster, backup.state);
+        if (again.value().state.last == backup.state.last) return std::nullopt;
+        return Error{call.backup + " was replaced meanwhile"};
+    };
+    const Result<bool> restored =
+        restore_store({call.server, *opened.value().store, opened.value().recovered}, cluster,
+                      backup.state, state.machine(), restore_parts);
+    if (!restored.ok()) return restored.error();
+    if (!restored.value())
+        return Error{call.data +
+                     " has the data of a server; a backup is restored into a new folder"};
+    wait_for_terms(cluster);
+    return std::nullopt;
 }
 
 }  // namespace wavetank

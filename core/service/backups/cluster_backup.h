@@ -50,8 +50,7 @@ std::optional<Error> restore_server(MakeMachine machine, const RestoreCall& call
 
 // The system's clock, for the terms of a new cluster.
 Instant time_of_founding();
-// `found`, and then the wait that keeps later clusters above this one.
-std::optional<Error> found_and_wait(Store& store, ServerId server, const NewCluster& cluster,
-                                    const SavedState& state);
+// The wait after its founding that keeps later clusters above this one.
+void wait_for_terms(const NewCluster& cluster);
 
 }  // namespace wavetank

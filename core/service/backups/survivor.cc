@@ -4,27 +4,13 @@
 #include <fmt/format.h>
 
 #include "core/backup/claim.h"
-#include "core/backup/founding.h"
+#include "core/backup/store_commands.h"
 #include "core/process/ownership.h"
 #include "core/service/backups/data_copy.h"
 #include "core/service/server_store.h"
 
 namespace wavetank {
 namespace {
-
-Result<std::string> snapshot_in(const OpenedStore& opened) {
-    std::string data;
-    const std::optional<SnapshotMeta>& meta = opened.recovered.snapshot;
-    while (meta && data.size() < meta->bytes) {
-        const auto bytes = std::min<uint64_t>(meta->bytes - data.size(), uint64_t{1} << 20);
-        const auto piece = opened.store->read_snapshot(meta->index(), {data.size(), bytes});
-        if (!piece || piece->size() == 0) {
-            return opened.store->damage().value_or(Error{"its snapshot cannot be read"});
-        }
-        data.append(piece->bytes());
-    }
-    return data;
-}
 
 // A data directory of the old cluster, and the state after its last entry.
 struct ReplayedServer {
@@ -43,10 +29,8 @@ Result<ReplayedServer> replay_server(MakeMachine machine, const std::string& dat
     if (auto error = refuse_foreign_data(*opened.value().store, disk, *machine())) {
         return *error;
     }
-    const Result<std::string> snapshot = snapshot_in(opened.value());
-    if (!snapshot.ok()) return snapshot.error();
     auto state = std::make_unique<ReplicatedState>(machine());
-    Result<SavedState> saved = replay(disk, snapshot.value(), *state);
+    Result<SavedState> saved = replay_store({survivor.id(), *opened.value().store, disk}, *state);
     if (!saved.ok()) return saved.error();
     if (LogEnd{saved.value().last.term, saved.value().last.index} != survivor.end) {
         return Error{"a server has changed the data meanwhile; stop it first"};
@@ -104,11 +88,11 @@ Result<std::string> recover_server(MakeMachine machine, const std::string& data,
     const Result<ReplayedServer> server = replay_server(machine, data, copied.value(), next);
     if (!server.ok()) return server.error();
     const auto& [opened, state, saved] = server.value();
-    const Term term = opened.recovered.hard_state.current_term;
-    const NewCluster cluster =
-        recovered_cluster(next.cluster, survivor.id(), term, time_of_founding());
-    if (auto error = claim(*opened.store, state->machine())) return *error;
-    if (auto error = found_and_wait(*opened.store, survivor.id(), cluster, saved)) return *error;
+    const Result<NewCluster> cluster =
+        recover_store({survivor.id(), *opened.store, opened.recovered}, next.cluster, saved,
+                      state->machine(), time_of_founding());
+    if (!cluster.ok()) return cluster.error();
+    wait_for_terms(cluster.value());
     return copy.path();
 }
 

@@ -1,0 +1,108 @@
+#include "sim/disk/commit_replay.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "core/base/hash.h"
+#include "sim/disk/write_size.h"
+#include "sim/kernel/chance.h"
+
+namespace wavetank {
+namespace {
+
+// A server that writes more than this between two replays gets none until its next start.
+constexpr std::size_t kKeptWritesMax = 512;
+constexpr uint64_t kKeptBytesMax = 256 << 10;
+// A wrong change may show only in the commits after it.
+constexpr uint32_t kCommitsAfterRare = 3;
+// Before the last commits, those that only append are merged, because each commit is expensive.
+constexpr std::size_t kExactCommits = 8;
+constexpr std::size_t kMergedWritesMax = 16;
+
+bool only_appends(const Write& write) {
+    return write.pieces.empty() && !write.snapshot && !write.compaction && !write.truncate_from;
+}
+
+// One in this number of such commits leads to a replay; zero: none. The numbers are chosen so that
+// replays take less than 5 % of the swarm's time.
+uint64_t rarity_of(std::span<const Write> commit) {
+    uint64_t one_in = 0;
+    for (std::size_t i = 0; i < commit.size(); ++i) {
+        const Write& write = commit[i];
+        if (!removes_entries(write)) continue;
+        const bool follows_change = std::ranges::any_of(commit.first(i), [](const Write& earlier) {
+            return !earlier.append.empty() || earlier.snapshot || earlier.truncate_from;
+        });
+        if (write.truncate_from && (follows_change || write.snapshot)) return 1;
+        one_in = follows_change ? 3 : write.truncate_from ? 12 : 48;
+    }
+    return one_in;
+}
+
+}  // namespace
+
+CommitReplay::CommitReplay(SqliteHost::Setup host, Recovered initial, Payload snapshot)
+    : setup_(std::move(host)), initial_(std::move(initial)), snapshot_(std::move(snapshot)) {}
+
+void CommitReplay::submit(const Write& write) {
+    if (given_up_) return;
+    bytes_ += bytes_of(write);
+    if (writes_.size() == kKeptWritesMax || bytes_ > kKeptBytesMax) return give_up();
+    writes_.push_back(write);
+}
+
+void CommitReplay::give_up() {
+    given_up_ = true;
+    due_after_ = 0;
+    writes_ = {};
+    initial_ = {};
+    host_.reset();
+}
+
+void CommitReplay::commit(std::size_t count, const MemoryStorage& model) {
+    if (given_up_) return;
+    const std::size_t first = commits_.empty() ? 0 : commits_.back();
+    commits_.push_back(first + count);
+    if (due_after_ == 1) return finish(model);
+    if (due_after_ > 1) {
+        --due_after_;
+    } else if (const uint64_t one_in = rarity_of(std::span(writes_).subspan(first, count))) {
+        if (below(mix(setup_.seed, ++draws_), one_in) == 0) due_after_ = kCommitsAfterRare;
+    }
+}
+
+void CommitReplay::finish(const MemoryStorage& model) {
+    if (std::exchange(due_after_, 0) == 0) return;
+    if (!host_) {
+        setup_.report = [report = std::move(setup_.report),
+                         log_files = setup_.log_files](StorageDefect defect) {
+            defect.what += log_files ? " (in a replay of its commits on log files)"
+                                     : " (in a replay of its commits on SQLite)";
+            report(defect);
+        };
+        host_ = std::make_unique<SqliteHost>(setup_, std::exchange(initial_, {}), snapshot_);
+    }
+    if (!catch_up()) return give_up();
+    host_->verify(model);
+}
+
+// Returns false if a commit has failed, which the host reports.
+bool CommitReplay::catch_up() {
+    const auto is_plain = [this](std::size_t from, std::size_t to) {
+        return to - from <= kMergedWritesMax &&
+               std::ranges::all_of(std::span(writes_).subspan(from, to - from), only_appends);
+    };
+    std::size_t done = 0;
+    for (std::size_t i = 0; i < commits_.size(); ++i) {
+        if (i + kExactCommits < commits_.size() && is_plain(done, commits_[i + 1])) continue;
+        for (; done < commits_[i]; ++done) host_->submit(writes_[done]);
+        if (!host_->is_open() || !host_->sync(host_->queue().size())) return false;
+    }
+    writes_.erase(writes_.begin(), writes_.begin() + static_cast<std::ptrdiff_t>(done));
+    commits_.clear();
+    bytes_ = 0;
+    return true;
+}
+
+}  // namespace wavetank
