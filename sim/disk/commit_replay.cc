@@ -25,17 +25,22 @@ bool only_appends(const Write& write) {
 }
 
 // One in this number of such commits leads to a replay; zero: none. The numbers are chosen so that
-// replays take less than 5 % of the swarm's time.
-uint64_t rarity_of(std::span<const Write> commit) {
+// replays take less than 5 % of the swarm's time. `last` is the end of the log before the commit.
+uint64_t rarity_of(std::span<const Write> commit, LogIndex last, LogIndex base) {
     uint64_t one_in = 0;
-    for (std::size_t i = 0; i < commit.size(); ++i) {
-        const Write& write = commit[i];
-        if (!removes_entries(write)) continue;
-        const bool follows_change = std::ranges::any_of(commit.first(i), [](const Write& earlier) {
-            return !earlier.append.empty() || earlier.snapshot || earlier.truncate_from;
-        });
-        if (write.truncate_from && (follows_change || write.snapshot)) return 1;
-        one_in = follows_change ? 3 : write.truncate_from ? 12 : 48;
+    bool follows_change = false;
+    for (const Write& write : commit) {
+        if (write.truncate_from) {
+            const bool empties_log = base && *write.truncate_from == base.next();
+            if (follows_change || write.snapshot || empties_log) return 1;
+            one_in = 12;
+        } else if (removes_entries(write)) {
+            const bool log_goes_beyond = last >= write.compaction->base.index;
+            if (log_goes_beyond || (follows_change && !commit.back().append.empty())) return 1;
+            one_in = follows_change ? 4 : 48;
+        }
+        follows_change |= !write.append.empty() || write.snapshot || write.truncate_from;
+        if (!write.append.empty()) last = write.append.back().last_index();
     }
     return one_in;
 }
@@ -43,7 +48,10 @@ uint64_t rarity_of(std::span<const Write> commit) {
 }  // namespace
 
 CommitReplay::CommitReplay(SqliteHost::Setup host, Recovered initial, Payload snapshot)
-    : setup_(std::move(host)), initial_(std::move(initial)), snapshot_(std::move(snapshot)) {}
+    : setup_(std::move(host)),
+      initial_(std::move(initial)),
+      snapshot_(std::move(snapshot)),
+      last_(initial_.base.index.plus(initial_.entries.size())) {}
 
 void CommitReplay::submit(const Write& write) {
     if (given_up_) return;
@@ -64,10 +72,12 @@ void CommitReplay::commit(std::size_t count, const MemoryStorage& model) {
     if (given_up_) return;
     const std::size_t first = commits_.empty() ? 0 : commits_.back();
     commits_.push_back(first + count);
+    const LogIndex last = std::exchange(last_, model.last_index());
     if (due_after_ == 1) return finish(model);
     if (due_after_ > 1) {
         --due_after_;
-    } else if (const uint64_t one_in = rarity_of(std::span(writes_).subspan(first, count))) {
+    } else if (const uint64_t one_in =
+                   rarity_of(std::span(writes_).subspan(first, count), last, model.base().index)) {
         if (below(mix(setup_.seed, ++draws_), one_in) == 0) due_after_ = kCommitsAfterRare;
     }
 }

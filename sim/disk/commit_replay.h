@@ -30,6 +30,7 @@ class CommitReplay {
     SqliteHost::Setup setup_;
     Recovered initial_;
     Payload snapshot_;
+    LogIndex last_;                     // of the model, after the last commit
     std::unique_ptr<SqliteHost> host_;  // null until the first replay
     std::vector<Write> writes_;         // that the host has not got; the last ones may be queued
     std::vector<std::size_t> commits_;  // where each commit ends in `writes_`
