@@ -1,9 +1,8 @@
 wavetank_layer(NAME sim/disk
     SOURCES memory_disk.cc node_disk.cc production_disk.cc recovered_difference.cc sim_directory.cc
-            sim_disk.cc sim_locks.cc sim_vfs.cc sqlite_commands.cc sqlite_host.cc
-            sqlite_leftovers.cc sqlite_places.cc
-            commit_replay.cc damage_ledger.cc file_content.cc read_back.cc traced_calls.cc
-            trials/side_trials.cc
+            sim_disk.cc sim_locks.cc sim_vfs.cc sqlite_host.cc sqlite_leftovers.cc sqlite_places.cc
+            damage_ledger.cc file_content.cc read_back.cc traced_calls.cc trials/side_trials.cc
+            trials/commit_replay.cc commands/sqlite_commands.cc
     DEPS core/base core/raft core/storage sim/kernel sim/observe sim/storage
     LIBS fmt::fmt SQLite::SQLite3
     TEST_DEPS core/backup core/server)

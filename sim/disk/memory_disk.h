@@ -2,8 +2,8 @@
 // fail. Some of its commits are replayed on a production storage.
 #pragma once
 
-#include "sim/disk/commit_replay.h"
 #include "sim/disk/node_disk.h"
+#include "sim/disk/trials/commit_replay.h"
 
 namespace wavetank {
 

@@ -24,9 +24,9 @@
 
 #include "core/base/sizes.h"
 #include "core/storage/store.h"
+#include "sim/disk/commands/disk_command.h"
 #include "sim/disk/damage_ledger.h"
 #include "sim/disk/disk_change.h"
-#include "sim/disk/disk_command.h"
 #include "sim/disk/sim_disk.h"
 #include "sim/disk/sim_vfs.h"
 #include "sim/storage/memory_storage.h"

@@ -9,8 +9,8 @@
 
 #include "core/backup/store_commands.h"
 #include "core/storage/test/random_writes.h"
-#include "sim/disk/commit_replay.h"
 #include "sim/disk/recovered_difference.h"
+#include "sim/disk/trials/commit_replay.h"
 
 namespace wavetank {
 namespace {
@@ -74,7 +74,7 @@ TEST_P(DiskOfEachKind, ReportsACommandForANewDiskThatAcceptsAUsedOne) {
 
 // The defects that a replay finds in random commits. The model may get another vote than the
 // storage.
-std::vector<std::string> defects_of_replay(bool log_files, ServerId vote_of_model) {
+std::vector<std::string> defects_of_replay(bool log_files, bool model_differs) {
     std::vector<std::string> defects;
     const Recovered initial{.configuration = kTwoVoters};
     const auto report = [&](const StorageDefect& defect) { defects.push_back(defect.what); };
@@ -86,7 +86,7 @@ std::vector<std::string> defects_of_replay(bool log_files, ServerId vote_of_mode
         for (int i = 0; i < 3; ++i) {
             Write write = writes.next(model);
             replay.submit(write);
-            if (write.hard_state) write.hard_state->voted_for = vote_of_model;
+            if (write.hard_state && model_differs) write.hard_state->voted_for = ServerId(9);
             model.submit(write);
             model.sync_one();
         }
@@ -97,8 +97,8 @@ std::vector<std::string> defects_of_replay(bool log_files, ServerId vote_of_mode
 
 TEST(CommitReplay, ReportsOnlyAStorageThatDiffersFromTheModel) {
     for (const bool log_files : {false, true}) {
-        EXPECT_THAT(defects_of_replay(log_files, ServerId(2)), testing::IsEmpty());
-        EXPECT_THAT(defects_of_replay(log_files, ServerId(1)),
+        EXPECT_THAT(defects_of_replay(log_files, false), testing::IsEmpty());
+        EXPECT_THAT(defects_of_replay(log_files, true),
                     testing::ElementsAre(testing::HasSubstr(log_files ? "log files" : "SQLite")));
     }
 }

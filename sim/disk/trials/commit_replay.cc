@@ -1,4 +1,4 @@
-#include "sim/disk/commit_replay.h"
+#include "sim/disk/trials/commit_replay.h"
 
 #include <algorithm>
 #include <span>
@@ -103,9 +103,15 @@ bool CommitReplay::catch_up() {
         return to - from <= kMergedWritesMax &&
                std::ranges::all_of(std::span(writes_).subspan(from, to - from), only_appends);
     };
+    // A slower disk would have had more writes in each commit. Half of the replays try that.
+    const uint64_t bits = mix(setup_.seed, ++draws_);
+    const auto is_merged = [bits](std::size_t commit) {
+        return below(mix(bits, 0), 2) == 0 && below(mix(bits, commit + 1), 4) > 0;
+    };
     std::size_t done = 0;
     for (std::size_t i = 0; i < commits_.size(); ++i) {
         if (i + kExactCommits < commits_.size() && is_plain(done, commits_[i + 1])) continue;
+        if (i + 1 < commits_.size() && is_merged(i)) continue;
         for (; done < commits_[i]; ++done) host_->submit(writes_[done]);
         if (!host_->is_open() || !host_->sync(host_->queue().size())) return false;
     }

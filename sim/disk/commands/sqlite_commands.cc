@@ -16,9 +16,11 @@ SqliteHost::Attempt SqliteHost::attempt(const DiskCommand& command, uint64_t bit
     Store& store = *opened.value();
     const Result<Recovered> found = store.recover();
     if (!found.ok()) return {.error = found.error()};
+    const uint64_t syncs = disk_.syncs();
     std::optional<Error> error =
         command.work ? command.work(store, found.value(), bits) : std::nullopt;
-    if (!error && store.seal_due_after()) error = Error{"it leaves its last commit without a seal"};
+    if (!error && disk_.syncs() > syncs && store.seal_due_after())
+        error = Error{"it leaves its last commit without a seal"};
     return {.opened = true, .error = std::move(error)};
 }
 
