@@ -138,7 +138,8 @@ SimDisk::Status SimDisk::sync_directory() {
 
 SimDisk::Status SimDisk::read(const File& file, const Range& range, char* out, std::size_t& got) {
     got = 0;
-    if (!alive_to_read() || counted(errors_.read_fails())) return Status::Failed;
+    if (!alive_to_read() || counted(errors_.read_fails()))
+        return listed(Status::Failed, "reads", file.name);
     got = file.seen.read(range.offset, out, range.size);
     return Status::Ok;
 }

@@ -144,14 +144,16 @@ void Judge::on_apply(ServerId server, const AppliedEntry& application) {
     if (!application.executed || !are_refusals_final()) return;
     if (const auto lie =
             no_effect_.on_executed(application.index, application.entry, world_->now()))
-        findings_.report(kSessionRules, lie->words, {}, subject_of(lie->client));
+        findings_.report(kSessionRules, lie->words, {},
+                         subject_of(lie->client, lie->command, lie->index));
 }
 
 void Judge::on_no_effect(const Operation& operation) {
     if (!are_refusals_final()) return;
     const CommandName name{operation.session, operation.sequence};
     if (const auto lie = no_effect_.on_claim(operation.client, name, operation.invoked_at))
-        findings_.report(kSessionRules, lie->words, {}, subject_of(lie->client));
+        findings_.report(kSessionRules, lie->words, {},
+                         subject_of(lie->client, lie->command, lie->index));
 }
 
 // An entry that a server has reported as lost may return if committed data is lost. Other Rafts do

@@ -22,6 +22,8 @@ class NoEffectClaims {
     struct FalseClaim {
         ClientId client;
         std::string words;
+        CommandName command;
+        LogIndex index;
     };
     // A server has executed the command in this entry.
     std::optional<FalseClaim> on_executed(LogIndex index, const Entry& entry, Instant now) {
@@ -49,10 +51,12 @@ class NoEffectClaims {
         Instant at;
     };
     static FalseClaim refute(ClientId client, const Executed& executed) {
-        return {client, fmt::format("client {} tells its caller that command {} of session {} had "
-                                    "no effect, but it was executed as entry {}",
-                                    client.value(), executed.name.sequence,
-                                    executed.name.session.value(), executed.index.value())};
+        return {client,
+                fmt::format("client {} tells its caller that command {} of session {} had "
+                            "no effect, but it was executed as entry {}",
+                            client.value(), executed.name.sequence, executed.name.session.value(),
+                            executed.index.value()),
+                executed.name, executed.index};
     }
 
     std::vector<Executed> executed_;  // by index
