@@ -18,6 +18,12 @@ shift 2
 . "$kit/prepare.sh"
 choose_go
 export CGO_ENABLED=1
+# Go's cache sees only the headers in a package's folder, and only an installed kit has this one there.
+header=$kit/../../../core/system/wavetank_system.h
+if [ -e "$header" ]; then
+    CGO_CPPFLAGS="$(go env CGO_CPPFLAGS) -DWT_HEADER_SUM=$(cksum <"$header" | cut -d' ' -f1)"
+    export CGO_CPPFLAGS
+fi
 overlay=$(mktemp -d)
 trap 'rm -rf "$overlay"' EXIT
 prepare_build "$overlay" "$folder"

@@ -88,7 +88,7 @@ pub struct Check {
 }
 pub const MAY_EXPLAIN_FAILURE: i32 = 1;
 pub const VOIDS_FAILURE: i32 = 2;
-pub const UNMET: i32 = 4;
+pub const UNMET: i32 = 3;
 
 impl Host {
     /// Answers an [`Operation`] that has not found its key, or not the expected value.

@@ -67,7 +67,7 @@ static void try_reports(void* server) {
     assert(wavetank_unsupported_orders() == WT_NO_LEADER_REMOVAL);
     assert(wavetank_checks(&checks) == 2 && same(checks[0].what, "a"));
     assert(checks[0].missing_because == NULL && same(checks[1].missing_because, "c"));
-    assert(checks[1].effect == WT_VOIDS_FAILURE);
+    assert(checks[0].effect == WT_UNMET && checks[1].effect == WT_VOIDS_FAILURE);
 }
 
 int main(int count, char** arguments) {

@@ -52,7 +52,7 @@ wavetank::export! {
         fn traits() -> i32 { wavetank::COMPLETES_ADMIN_REQUESTS }
         fn checks() -> Vec<Check> {
             let missing = Check { what: "b".into(), missing_because: Some("c".into()), effect: wavetank::VOIDS_FAILURE };
-            vec![Check { what: "a".into(), ..Check::default() }, missing]
+            vec![Check { what: "a".into(), effect: wavetank::UNMET, ..Check::default() }, missing]
         }
     }
 }
