@@ -13,7 +13,14 @@ wavetank=$1 id=$2 servers=$3 folder=$4
     done
 } >/tmp/cluster.textproto
 
-# A simulated disk is never replaced, so a server without a database is a new one.
+# A simulated disk is never replaced, so a server without a log has never sent anything. If a crash
+# has cut off its first start, it begins again in a new folder.
+data=$folder/server
+while [ -e "$data" ]; do
+    set -- "$data"/log-*
+    [ ! -e "$1" ] || break
+    data=$data+
+done
 set -- --create
-[ ! -e "$folder/server/raft.db" ] || set --
-exec "$wavetank" serve --id "$id" --cluster /tmp/cluster.textproto --dir "$folder/server" --insecure "$@"
+[ ! -e "$data" ] || set --
+exec "$wavetank" serve --id "$id" --cluster /tmp/cluster.textproto --dir "$data" --insecure "$@"
