@@ -78,7 +78,8 @@ void Findings::report(const RuleAt& oracle, std::string message, std::vector<Fac
     const bool of_safety = kind == RuleKind::Safety;
     const bool first_of_safety = of_safety && !std::exchange(unsafe_, true);
     const auto is_same = [&](const Finding& f) {
-        return f.event == event_ && f.oracle == finding.oracle && f.message == finding.message;
+        return f.event == event_ && f.oracle == finding.oracle && f.message == finding.message &&
+               std::ranges::equal(f.facts, finding.facts, {}, &Fact::what, &Fact::what);
     };
     if (std::ranges::any_of(kept_, is_same)) return;
     if (!keeps(finding.oracle) && !first_of_safety && count_ > 1) return;

@@ -550,12 +550,16 @@ TEST(RequiredActions, TimersAreKept) {
 
 // What the oracles find in a cluster with slow disks, if they take its burst for `shown_bytes`.
 std::string found_with_burst(const Options& options, uint64_t shown_bytes, uint64_t sync_percent) {
-    Liar liar(cluster_with(3, 3), nullptr);
-    liar.shows_options = [=](Options& shown) { shown.sizes.burst_bytes = shown_bytes; };
     const RandomCluster::Conditions conditions{.propose_percent = 40, .sync_percent = sync_percent};
-    RandomCluster cluster(cluster_with(3, 3), options, 1, conditions, liar);
-    for (int i = 0; i < 200 && liar.findings.empty(); ++i) cluster.run(100);
-    return all_words(liar.findings);
+    std::string words;
+    for (uint64_t seed = 1; seed <= 5; ++seed) {
+        Liar liar(cluster_with(3, 3), nullptr);
+        liar.shows_options = [=](Options& shown) { shown.sizes.burst_bytes = shown_bytes; };
+        RandomCluster cluster(cluster_with(3, 3), options, seed, conditions, liar);
+        for (int i = 0; i < 200 && liar.findings.empty(); ++i) cluster.run(100);
+        words += all_words(liar.findings);
+    }
+    return words;
 }
 
 TEST(RequiredActions, ALeaderAcceptsNoMoreThanABurst) {
