@@ -8,6 +8,7 @@
 #include <map>
 
 #include "core/base/text.h"
+#include "reports/stored/failure_folder.h"
 #include "scenarios/run/executable/saved_executable.h"
 #include "scenarios/run/executable/system_file.h"
 #include "sim/record/oracles.h"
@@ -84,7 +85,13 @@ ScenarioOrigin origin_of_run(const Runner& runner, const SystemSetup& system,
 Result<std::string> find_library(const std::string& library, const ScenarioOrigin& origin,
                                  const std::string& file) {
     std::error_code none;
-    std::vector<fs::path> found = {fs::absolute(fs::path(origin.directory) / library, none)};
+    const fs::path saved = fs::absolute(fs::path(origin.directory) / library, none);
+    std::vector<fs::path> found;
+    // A test that is kept with its project must not load the library of another checkout.
+    if (fs::path(library).is_absolute() || origin.directory.empty() ||
+        fs::equivalent(origin.directory, ".", none) ||
+        fs::exists(fs::path(file).parent_path() / kRecordFile, none))
+        found.push_back(saved);
     for (fs::path above = fs::weakly_canonical(fs::absolute(file, none), none);
          above.has_relative_path();) {
         above = above.parent_path();
@@ -98,7 +105,11 @@ Result<std::string> find_library(const std::string& library, const ScenarioOrigi
         return needs(file,
                      fmt::format("{0} {1}, {2}; give the library with {0}", option, library, why));
     };
-    if (found.empty()) return lacks("which was not found");
+    if (found.empty()) {
+        return lacks(fs::exists(saved, none) ? "which was not found here, but only as " +
+                                                   saved.lexically_normal().string()
+                                             : "which was not found");
+    }
     for (const fs::path& other : found) {
         if (fs::equivalent(other, found[0], none) || read_file(other) == read_file(found[0]))
             continue;

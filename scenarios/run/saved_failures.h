@@ -17,8 +17,9 @@ namespace wavetank {
 ScenarioOrigin origin_of_run(const Runner& runner, const SystemSetup& system,
                              const RunRecord& record);
 
-// The path of a library that the origin of this file names. It is looked for in the directory of
-// the failed command, and above the file, which may have moved with its project.
+// The path of a library that the origin of this file names. It is looked for above the file,
+// which may have moved with its project. The directory of the failed command counts only for a
+// failure's folder, or if it is the current one.
 Result<std::string> find_library(const std::string& library, const ScenarioOrigin& origin,
                                  const std::string& file);
 

@@ -306,7 +306,13 @@ Selected with_limit(Selected scenario, const std::string& limit) {
 }
 
 std::vector<uint64_t> default_seeds(const Selected& selected) {
-    return selected.recorded_seed ? std::vector{*selected.recorded_seed} : selected.seeds;
+    if (!selected.recorded_seed) return selected.seeds;
+    std::vector seeds = {*selected.recorded_seed};
+    const uint64_t sample = selected.setup ? selected.setup->sample.seeds : 0;
+    for (uint64_t seed = 1; seed <= sample; ++seed) {
+        if (seed != seeds.front()) seeds.push_back(seed);
+    }
+    return seeds;
 }
 
 std::string short_words_of(const Engine& engine, const Selected& selected) {

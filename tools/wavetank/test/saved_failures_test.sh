@@ -63,7 +63,7 @@ libraries() {
     cp -r calm.textproto failures mixed
     sed 's/system: ".*bad.so"/system: "good.so"/' small.textproto >mixed/cured.textproto
     ends 1 run mixed --out again
-    says '^FAIL .* 3 runs .*: 1 failed.*good.so.*bad.so'
+    says '^FAIL .* 22 runs .*: 1 failed.*good.so.*bad.so'
     ends 1 run again
     ends 64 hunt mixed --out other
 
@@ -74,6 +74,8 @@ libraries() {
     cp good.so "../copy/it's bad.so"
     ends 64 run ../copy/failures
     says 'which may be .* give the library with --system'
+    (cd ../copy && ends 0 run small.textproto --seed 1 && rm "it's bad.so" && ends 64 run small.textproto && says 'not found here')
+    cp good.so "../copy/it's bad.so"
     mv ../project ../renamed
     ends 1 run failures
     ends 0 run ../copy/failures
@@ -155,7 +157,7 @@ drawn_parts() {
     local idle='duration: "600ms" nemesis { crash: 1 interval { constant: "1h" } }'
     echo "story: 'x' $idle" >kept/a.textproto
     ends 2 "${run[@]}"
-    says 'no run had a fault of the kind crash'
+    says 'no fault of the kind crash'
     echo "story: 'x' $origin $idle" >kept/a.textproto
     ends 0 "${run[@]}"
 }
