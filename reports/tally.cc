@@ -126,7 +126,7 @@ void Tally::add_unmet(const Followed& each, std::vector<Requirement>* rows) cons
     // One seed cannot be a sample.
     const bool is_sample = !options_.is_one_seed && !options_.is_one_run && !has_failed_;
     for (const Unmet& unmet : each.unmet.all(is_sample ? each.scenario.situations_min : 1)) {
-        bool is_required = !is_undecided;
+        bool is_required = !is_undecided || (unmet.key == kKeyOfMissedSituation && !has_failed_);
         if (unmet.kind == RequirementKind::Advice) {
             is_required = options_.requires_advice && !each.unmet.has_tested_elections();
         } else if (unmet.is_unsupported) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "reports/causes.h"
+#include "scenarios/reduce/situation.h"
 #include "scenarios/run/saved_failures.h"
 #include "scenarios/run/workers/crash_place.h"
 #include "sim/record/oracles.h"
@@ -43,6 +44,7 @@ RunRecord first_failure(Runner& runner, const Setup& setup, uint64_t seed,
                         const OneRunOptions& options) {
     RunRecord record = runner.run({runner.engine(), setup, seed}, options).record;
     uint64_t next = 0;
+    uint64_t situations = 0;
     const auto goes_on = [&] {
         return record.verdict() == Verdict::Pass && next < setup.sample.seeds;
     };
@@ -57,11 +59,15 @@ RunRecord first_failure(Runner& runner, const Setup& setup, uint64_t seed,
                             },
                         .done =
                             [&](RunOutcome made) {
+                                situations += has_situation(made.record) ? 1U : 0U;
                                 if (made.record.verdict() == Verdict::Fail)
                                     record = std::move(made.record);
                             }});
-    if (error || goes_on())
-        record.findings.push_back(limit_finding(RunEnd::Stopped, "interrupted"));
+    // Then the runs show nothing about the cause.
+    const bool has_missed =
+        next == 0 ? !has_situation(record) : situations < setup.sample.situations_min;
+    if (error || goes_on() || (has_missed && record.verdict() == Verdict::Pass))
+        record.findings.push_back(limit_finding(RunEnd::Stopped, "not judged"));
     return record;
 }
 

@@ -113,8 +113,8 @@ std::string with_outcomes(const std::string& scenario, const FailedTimeline& tim
 }
 
 // The scenario as a file for people, with its failure and the story of it as a comment. `record` is
-// of a run of `setup`. `sample`: nothing if there was no time for it.
-std::string file_of(const Engine& engine, Setup setup, const RunRecord& record,
+// of a run of `setup` if `is_own`. `sample`: nothing if there was no time for it.
+std::string file_of(const Engine& engine, Setup setup, const RunRecord& record, bool is_own,
                     const std::optional<Sample>& sample) {
     const Finding& finding = *main_finding(record);
     std::string text;
@@ -128,7 +128,7 @@ std::string file_of(const Engine& engine, Setup setup, const RunRecord& record,
     allow_for_other_runs(finding, sample ? sample->fewest_answers : 0, &setup);
     // Without the first line, the name is that of the file.
     std::string scenario = engine.print(setup);
-    if (sample && record.timeline) scenario = with_outcomes(scenario, *record.timeline);
+    if (is_own && record.timeline) scenario = with_outcomes(scenario, *record.timeline);
     return text + scenario.substr(scenario.find('\n') + 1);
 }
 
@@ -341,8 +341,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     small.story = scenario.name == kSwarmName && !rule.empty() ? std::string(rule) : setup.story;
     small.seeds = {smallest.seed};
     small.sample = sample ? sample->setup() : SampleSetup{.seeds = 1000};
-    std::string text =
-        file_of(trials.engine(), small, is_told ? again : failure, is_told ? sample : std::nullopt);
+    std::string text = file_of(trials.engine(), small, is_told ? again : failure, is_told, sample);
     trials.clear_progress();
     return {saved_text(runner, scenario, failure, std::move(text)), smallest.seed, trials.figures(),
             failure, is_cut_short};

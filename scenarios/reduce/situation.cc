@@ -52,10 +52,6 @@ Setup with_longer_timeouts(Setup setup) {
     return setup;
 }
 
-bool has_situation(const RunRecord& record) {
-    return record.unmet.empty() || record.unmet[0].key != kKeyOfMissedSituation;
-}
-
 struct WonElection {
     Duration at;
     uint32_t leader = 0;
@@ -142,6 +138,10 @@ bool has_own_condition(const Step& step) {
 
 }  // namespace
 
+bool has_situation(const RunRecord& record) {
+    return record.unmet.empty() || record.unmet[0].key != kKeyOfMissedSituation;
+}
+
 std::optional<uint64_t> Sample::seeds_needed() const {
     if (plain.failed == 0 || (situations && situations_after_fix == 0)) return std::nullopt;
     // Half a failure stands for none.
@@ -160,7 +160,7 @@ SampleSetup Sample::setup() const {
 
 std::string Sample::words() const {
     return fmt::format("Fails with {} of {} seeds, and with {} of {} under varied timing",
-                       plain.failed, plain.runs, varied.failed, varied.runs);
+                       plain.failed_in_any_way, plain.runs, varied.failed_in_any_way, varied.runs);
 }
 
 Sample sample_of(Trials& trials, const Setup& setup, Duration time_left) {
@@ -169,6 +169,7 @@ Sample sample_of(Trials& trials, const Setup& setup, Duration time_left) {
     const auto count = [&](Sample::Counts* counts, const RunOutcome& run) {
         ++counts->runs;
         counts->failed += trials.is_same_failure(run.record) ? 1U : 0U;
+        counts->failed_in_any_way += run.record.verdict() == Verdict::Fail ? 1U : 0U;
         sample.fewest_answers = std::min(sample.fewest_answers, run.record.operations_ok);
     };
     const auto count_varied = [&](const RunOutcome& run) { count(&sample.varied, run); };

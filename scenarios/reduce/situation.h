@@ -14,11 +14,15 @@
 
 namespace wavetank {
 
+// Whether all assumptions have held.
+bool has_situation(const RunRecord& record);
+
 // How the runs of a scenario end with the seeds from 1 on.
 struct Sample {
     struct Counts {
         uint64_t runs = 0;
         uint64_t failed = 0;  // in the same way
+        uint64_t failed_in_any_way = 0;
     };
     Counts plain;
     Counts varied;  // with longer latencies, or longer timeouts

@@ -61,5 +61,7 @@ for bug in ${*:-$(printf '%s\n' "${!bugs[@]}" | sort)}; do
     verdicts+=("$(verdict)")
     printf '%-26s %-44s %s assumed: %s\n' "$bug" "$(grep '^sample' kept.textproto)" "$(grep -c 'assume: true' kept.textproto)" "${verdicts[*]}"
     [[ ${verdicts[*]} == 'FAIL FAIL FAIL PASS' ]] || { cat kept.textproto && wrong=1; }
+    # This bug needs an election after a commit, so its file has a situation.
+    [[ $bug != votes_for_anyone ]] || grep -q 'assume: true' kept.textproto || wrong=1
 done
 exit $wrong

@@ -109,9 +109,8 @@ constexpr CommandRow kShrinkRows[] = {
 
 Finds the smallest scenario that fails in the same way as this run: with fewer
 servers, clients, faults and options, and with random faults turned into steps.
-The result is a regression test: it names enough seeds to fail while the bug is
-there. FAILURE_FOLDER is a folder that 'run --out' wrote. The seed may also
-precede the scenario, without --seed.
+The result is a regression test, with enough seeds. FAILURE_FOLDER is a folder
+that 'run --out' wrote. The seed may also precede the scenario, without --seed.
 
 )"),
     row::output(option::kTo, "write the scenario to this file instead of printing it"),

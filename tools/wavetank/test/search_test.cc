@@ -58,7 +58,8 @@ TEST_F(SearchTest, ShrinkKeepsThePremiseAndCountsAsRunDoes) {
     const std::string small = read("small.textproto");
     EXPECT_THAT(small, HasSubstr("crash { target { servers: [2] } }"));
     const std::string failed = std::to_string(std::stoi(small.substr(small.find("with ") + 5)));
-    EXPECT_THAT(search("run small.textproto --seeds 1..100 --quiet").out,
+    const std::string runs = std::to_string(std::stoi(small.substr(small.find(" of ") + 4)));
+    EXPECT_THAT(search("run small.textproto --set sample= --quiet --seeds 1.." + runs).out,
                 HasSubstr(" " + failed + " failed"));
 }
 

@@ -50,7 +50,7 @@ upgrade() {
     gives 0 kind2 'duration: "1s"'
     gives 1 kind1 'duration: "1s"' --upgrade ./kind2.so && says liveness
     echo 'story: "x" duration: "1s" beyond_limit: true liveness { commit_within: "1ns" }' >a.textproto
-    ends 2 run a.textproto && says 'checks no recovery'
+    ends 2 run a.textproto && says 'beyond_limit checks'
     echo 'story: "x" duration: "0s" step { at: "1s" fail_disk { target { servers: 1 } write: true only_call: 2 } }' >a.textproto
     ends 0 run a.textproto
     gives 2 old 'duration: "1s" liveness { owed: false }' --upgrade ./dead.so && says 'no server has started the library of --upgrade'
@@ -168,6 +168,21 @@ situation() {
     # Without a sample, one run must reach it.
     echo "${assumes/1s\" assume/1ms\" assume}" >a.textproto
     ends 2 run a.textproto && says 'in 21 runs'
+    ends 2 replay 1 a.textproto
+    # The successor of server 2 crashes. That is mended, or server 2 never leads.
+    local leads='wt_state it = {0}; wavetank_look(me, &it); static int has_led; has_led |= host->id == 2 && it.role == WT_LEADER; if (has_led && host->id != 2 && it.role == WT_LEADER) abort()'
+    student bad '' '' "$leads"
+    student good
+    student idle '#define wt_election_timeout(host) (wt_election_timeout(host) * ((host)->id == 2 ? 9999 : 1))' '' "$leads"
+    echo "$assumes step { after: '50ms' crash { target { servers: 2 } } } sample { seeds: 30 situations_min: 3 }" >a.textproto
+    ends 1 run a.textproto --system ./bad.so --out failures --keep 1
+    ends 0 run failures --system ./good.so && says '30 runs'
+    ends 2 run failures --system ./idle.so
+    ends 1 hunt a.textproto --system ./bad.so --causes 1 -j 1 --out first
+    cp -r first second
+    echo 'story: "x" duration: "1s"' >calm.textproto
+    ends 0 hunt calm.textproto --system ./good.so --duration 1ms -j 1 --out first && says 'now passes'
+    ends 1 hunt calm.textproto --system ./idle.so --duration 1ms -j 1 --out second && is_silent_on 'now passes'
 }
 
 requests() {
