@@ -73,8 +73,7 @@ void add_checks_of_executable(const std::vector<wt_check>& own, bool is_unsafe, 
     // Answers that are not understood can explain a lack of progress, but no broken rule of safety.
     const bool lacks_progress = record->verdict() != Verdict::Pass && !is_unsafe;
     for (const wt_check& check : own) {
-        if (check.effect != WT_VOIDS_FAILURE || lacks_progress)
-            add_check_of_library(check, record);
+        if (check.effect != WT_VOIDS_FAILURE || lacks_progress) add_check_of_library(check, record);
     }
 }
 

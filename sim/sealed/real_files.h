@@ -32,7 +32,8 @@ class RealFiles {
  public:
     explicit RealFiles(const std::vector<ReadablePath>& named);
 
-    // A hash of the content of each file or folder that was opened so far, by the path that processes see.
+    // A hash of the content of each file or folder that was opened so far, by the path that
+    // processes see.
     std::map<std::string, uint64_t> digests() const;
 
     // The rest is for the processes.

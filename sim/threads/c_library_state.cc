@@ -34,7 +34,10 @@ int replace_variable(std::string_view name, char* text) {
     return 0;
 }
 int set_own_variable(const char* name, const char* value, int replaces) {
-    if (replaces == 0 && std::getenv(name) != nullptr) return 0;
+    const auto has_name = [&](std::string_view each) {
+        return each.substr(0, each.find('=')) == name;
+    };
+    if (replaces == 0 && std::ranges::any_of(present_variables(), has_name)) return 0;
     return replace_variable(
         name, own_state().texts.emplace_back(name + ("=" + std::string(value))).data());
 }

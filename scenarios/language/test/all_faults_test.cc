@@ -121,9 +121,9 @@ TEST(AllFaults, ActOrSayThatTheyDidNot) {
 
 TEST(AllFaults, HaveACase) {
     // These fields of a step do nothing to the cluster.
-    std::set<std::string> covered = {"at",     "after", "jitter",  "when",        "within",
-                                     "label",  "mark",  "measure", "expect",      "always",
-                                     "choose", "wait",  "repeat",  "may_be_idle", "independent"};
+    std::set<std::string> covered = {
+        "at",     "after",  "jitter", "when", "within", "label",       "mark",        "measure",
+        "expect", "always", "choose", "wait", "repeat", "may_be_idle", "independent", "assume"};
     for (const Case& each : kCases) covered.insert(each.action.substr(0, each.action.find(' ')));
     EXPECT_THAT(covered, testing::ContainerEq(fields_in_schema("Step")));
 }
@@ -146,7 +146,8 @@ TEST(AllFaults, EachRandomOneActsOrIsNamed) {
             return run_simulation(setup_of_text(from_shorthand(file + steps)), 1,
                                   {.faults = &faults});
         };
-        EXPECT_THAT(unmet_in(run("at: '2s' wait {}"), true), IsEmpty());
+        // A fault may hit an idle link, so it needs several tries.
+        EXPECT_THAT(unmet_in(run("at: '8s' wait {}"), true), IsEmpty());
         EXPECT_FALSE(faults.empty());
         const auto idle = unmet_in(run("stop_nemesis {}; at: '1s' wait {}"), true);
         EXPECT_THAT(idle, Contains(HasSubstr("of the kind " + kind)));

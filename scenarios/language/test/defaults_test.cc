@@ -204,7 +204,9 @@ TEST_F(Defaults, OfAScenarioChangeNothing) {
         "clients { mix { put: 1 } } liveness {} linearizability {} measure {} "
         "nemesis { crash: 1 pause: 1 }",
         meaning_with_run);
-    try_scenario("story: 's' origin {} hold_ups {} known_failure { rule: 'commit rule' }");
+    try_scenario(
+        "story: 's' origin {} hold_ups {} sample { seeds: 9 } known_failure { rule: 'commit rule' "
+        "}");
     const std::regex example(R"(Example: (.*))");
     for (const auto& [name, comment] : comments_) {
         std::smatch match;

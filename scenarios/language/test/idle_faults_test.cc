@@ -82,7 +82,7 @@ TEST(IdleFaults, ALoggedFaultAllowsIt) {
 
 TEST(IdleFaults, TheResultNamesWhatChanceHasLeftOut) {
     EXPECT_THAT(unmet_in(run_with(R"(nemesis { interval { constant: "1h" } crash: 1 })"), true),
-                ElementsAre(StartsWith("line 2: nemesis: no run had a fault of the kind crash")));
+                ElementsAre(StartsWith("line 2: nemesis: no fault of the kind crash has had")));
     EXPECT_THAT(unmet_in(run_with(R"(nemesis { interval { constant: "300ms" } clog: 1 })"), true),
                 ElementsAre());
     EXPECT_THAT(unmet_in(run_with(R"(link { from: 2 to: 3 quality { loss: "1%" } }

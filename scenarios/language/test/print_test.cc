@@ -64,6 +64,7 @@ constexpr const char* kEverything = R"(name: "a \"quoted\" name"
 story: "All that can be said."
 seed: 18
 seed: 18446744073709551615
+sample { seeds: 40 situations_min: 3 }
 servers: 7
 members { voters: [1, 2, 3, 4, 5] learners: [6, 7] }
 options {
@@ -186,6 +187,7 @@ region { name: "east" servers: [1, 2, 3] clients: [1] }
 region { name: "west" servers: [4, 5, 6, 7] }
 round_trip { between: ["east", "west"] time: "80ms" }
 step { at: "1s" after: "2s" when { leader_exists: true } within: "1s" label: "first" mark {} }
+step { when { leader_is: 2 } within: "1s" assume: true }
 step { jitter: "5ms" mark { name: "begin" } }
 step { measure { name: "waited" since: "begin" } }
 step { measure { name: "terms" metric: TERM since_mark: true } }

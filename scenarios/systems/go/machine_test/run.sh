@@ -14,6 +14,8 @@ cd "$work"
 # gives CASE CODE SEEDS [STEPS]: the steps come before the one that waits for the case.
 gives() {
     sed "\$i ${4:-#}" "$here/case.textproto" >case.textproto
+    # The other cases send nothing between servers.
+    [[ $1 =~ ^(streams|reset|http|keepalive|grpc)$ ]] || sed -i '/^network/d' case.textproto
     CASE=$1 ends "$2" run case.textproto --system "$library" --seeds "1..$3" --check-determinism --jobs 1 --out failures
     tr -s ' \n' ' ' <out >>err
 }

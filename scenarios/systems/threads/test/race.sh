@@ -20,6 +20,6 @@ fails --swarm --seeds 1..5000 --stop-on-failure
 seed=$(sed -n 's/^FAILED swarm,* seed \([0-9]*\).*/\1/p' report | head -n 1)
 "$wavetank" shrink --swarm --seed "$seed" --system "$library" --jobs 1 --duration 2s --to small.textproto > said 2>&1
 cat said
-seed=$(sed -n 's/.* run small.textproto --seed \([0-9]*\).*/\1/p' said)
+seed=$(sed -n 's/^seed: //p' small.textproto)
 fails small.textproto --seed "$seed"
 "$wavetank" run small.textproto --seed "$seed" --system "$correct"
