@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "core/base/format_version.h"
+#include "core/base/text.h"
 #include "reports/measure/measured_data.h"
 
 namespace wavetank {
@@ -16,6 +18,7 @@ namespace {
 using Cell = StoredTable::Cell;
 
 constexpr uint64_t kRunsForChangeMin = 5;
+constexpr const char* kCore = "wavetank";
 
 // These two throw what the JSON library throws.
 StoredTable::Figure read_figure(const nlohmann::json& json) {
@@ -33,7 +36,7 @@ StoredTable::Figure read_figure(const nlohmann::json& json) {
 
 Cell read_cell(const nlohmann::json& json, bool is_decided) {
     Cell cell{.settings = json.at("settings"),
-              .system = json.at("settings").value("system", "wavetank"),
+              .system = json.at("settings").value("system", kCore),
               .first_seed = json.at("first_seed"),
               .runs = json.at("runs"),
               .is_complete = json.value("complete", is_decided && json.at("unknown") == 0),
@@ -45,12 +48,13 @@ Cell read_cell(const nlohmann::json& json, bool is_decided) {
 }
 
 // That of the same system. Otherwise the only one of a system that is not measured now: a library
-// may have another name after a fix.
+// may have another name after a fix. Our core is no version of a library.
 const Cell* partner_of(const Cell& cell, const StoredTable& baseline, const StoredTable& now) {
     std::vector<const Cell*> others;
     for (const Cell& each : baseline.cells) {
         if (each.settings != cell.settings) continue;
         if (each.system == cell.system) return &each;
+        if (each.system == kCore || cell.system == kCore) continue;
         if (std::ranges::count(now.cells, each.system, &Cell::system) == 0) others.push_back(&each);
     }
     return others.size() == 1 ? others[0] : nullptr;
@@ -87,7 +91,7 @@ std::optional<Average> average_of(const Cell& cell, const std::string& name,
                    .count = runs};
 }
 
-void fill_change(const Cell* old, const Cell& now, const std::string& figure,
+void fill_change(const Cell* old, const Cell& now, const std::string& figure, FigureKind kind,
                  const Statistic& statistic, Change* change) {
     change->after = average_of(now, figure, statistic);
     if (old != nullptr) change->before = average_of(*old, figure, statistic);
@@ -110,7 +114,10 @@ void fill_change(const Cell* old, const Cell& now, const std::string& figure,
             change->after = {.value = change->after->value, .count = static_cast<double>(now.runs)};
     } else if (std::min(change->before->count, change->after->count) == 0) {
         change->doubt =
-            "this statistic has no interval; run more seeds, or choose another --figure";
+            kind == FigureKind::OfOperation
+                ? "this figure never has an interval; choose another --figure, such as write_p50 "
+                  "or read_p99"
+                : "this statistic has no interval; run more seeds, or choose another --figure";
     }
 }
 
@@ -119,6 +126,18 @@ Change::Better better_of(const std::string& figure, const FigureFacts& facts) {
     const bool is_cost =
         facts.kind == FigureKind::OfStep ? facts.is_time() : figure != "measured_time";
     return is_cost ? Change::Better::Lower : Change::Better::Neither;
+}
+
+// For a row that only the baseline has.
+Change unmeasured(const Cell& old, const Measured& measured) {
+    std::map<std::string, std::string> settings = old.settings;
+    settings["system"] = old.system;
+    Change change{.keys = {}, .figure = "all figures", .doubt = "the baseline's row"};
+    for (const auto& [name, value] : settings) change.doubt += fmt::format(" {}={}", name, value);
+    change.doubt = printable(change.doubt + " was not measured now");
+    for (const std::string& dimension : measured.dimensions)
+        change.keys.emplace_back(short_dimension(dimension), settings[dimension]);
+    return change;
 }
 
 // A title is the name of the scenario, and then the settings, which may differ.
@@ -153,9 +172,11 @@ Comparison changes_since(const StoredTable& baseline, const std::string& source,
                        baseline.build.empty() ? "it does not name its build" : baseline.build),
                    .loss_max = loss_max,
                    .changes = {}};
+    std::set<const Cell*> compared;
     for (std::size_t i = 0; i < now.cells.size(); ++i) {
         const Cell& cell = now.cells[i];
         const Cell* old = partner_of(cell, baseline, now);
+        compared.insert(old);
         for (const FigureChoice& choice : measured.figures) {
             const auto has_it = [&](const Cell& each) {
                 return each.figures.contains(choice.figure);
@@ -172,10 +193,14 @@ Comparison changes_since(const StoredTable& baseline, const std::string& source,
             }
             change.figure = choice.figure + "." + to_string(statistic);
             change.better = better_of(choice.figure, measured.facts_of(choice.figure));
-            fill_change(old, cell, choice.figure, statistic, &change);
+            fill_change(old, cell, choice.figure, measured.facts_of(choice.figure).kind, statistic,
+                        &change);
             if (scenario_of(baseline) != scenario_of(now))
                 change.doubt = "the baseline is of another scenario, " + scenario_of(baseline);
         }
+    }
+    for (const Cell& old : baseline.cells) {
+        if (!compared.contains(&old)) out.changes.push_back(unmeasured(old, measured));
     }
     judge_changes(&out);
     return out;

@@ -175,6 +175,19 @@ TEST(Measured, TheSameRunsPassAnyLimitForLosses) {
     EXPECT_EQ(verdict_since(table, table_with("outage", 100, 101), 0), Verdict::Unknown);
 }
 
+TEST(Measured, AFigureThatSomeRunsLackNeverPasses) {
+    const Measured whole = table_with("outage", 100, 1);
+    Measured part = table_with("outage", 100, 101);
+    ASSERT_EQ(verdict_since(whole, part), Verdict::Pass);
+    MeasuredCell& cell = part.cells[0];
+    cell.planned = cell.with_figures = cell.verdicts.passed = 101;
+    cell.values["measured_time"].record(kMillion);
+    ASSERT_TRUE(has_all_figures(cell));
+    ASSERT_EQ(verdict_of(part), Verdict::Pass);
+    EXPECT_EQ(verdict_since(whole, part), Verdict::Unknown);
+    EXPECT_EQ(verdict_since(part, whole), Verdict::Unknown);
+}
+
 TEST(Measured, ABaselineOfSomethingElseNeverPasses) {
     const Measured good = table_with("outage", 100, 1);
     std::vector others(4, good);
