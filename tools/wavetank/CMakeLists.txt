@@ -99,7 +99,7 @@ if(wavetank_IS_TOP_LEVEL)
         add_test(NAME verdict_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/verdict_test.sh ${part}
                  $<TARGET_FILE:wavetank>)
     endforeach()
-    foreach(part baselines simulated limits limits_of_files left_out real)
+    foreach(part baselines stored_tables forgotten_rows other_servers simulated limits limits_of_files left_out real)
         add_test(NAME measure_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/measure_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:student> $<TARGET_FILE:student_with_bug>)
         set_tests_properties(measure_${part} PROPERTIES TIMEOUT 300)

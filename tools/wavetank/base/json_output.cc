@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <fstream>
 #include <sstream>
 
 #include "core/base/output_file.h"
@@ -29,12 +28,6 @@ std::string json_of_exit(const Result<int>& code) {
 }
 
 }  // namespace
-
-const char* unless_json(const std::string& path) {
-    char first = '{';
-    std::ifstream(path) >> first;
-    return first == '{' ? nullptr : "is not JSON";
-}
 
 bool prints_only_json(const Arguments& given) {
     const std::string path = option::kJson.text(given);

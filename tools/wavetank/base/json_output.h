@@ -12,10 +12,8 @@ namespace wavetank {
 // The value of "version" in the JSON of `list`, `check`, `hunt`, `inspect`, `client`, `cluster`.
 inline constexpr int kCommandJsonVersion = 1;
 
-// A FileGuard. A user who takes --json for a flag would otherwise lose the input that follows it.
-const char* unless_json(const std::string& path);
 inline constexpr CommandRow kJsonRow =
-    row::output(option::kJson, "also write the result as JSON; - prints only that", unless_json);
+    row::output(option::kJson, "also write the result as JSON; - prints only that");
 
 // Runs `command`, and writes the text that it has left in `json`, or else its exit code. `json` is
 // null without --json.

@@ -5,7 +5,10 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <map>
+#include <sstream>
+#include <utility>
 
 #include "core/base/output_file.h"
 #include "core/base/text.h"
@@ -16,9 +19,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const Option* kInputOptions[] = {
-    &option::kCalibration, &option::kCluster, &option::kCompare, &option::kCompareEventDigests,
-    &option::kPlan,        &option::kSet,     &option::kSystem,  &option::kUpgrade};
+constexpr const Option* kInputOptions[] = {&option::kBaseline,
+                                           &option::kClientExec,
+                                           &option::kExec,
+                                           &option::kCalibration,
+                                           &option::kCluster,
+                                           &option::kCompare,
+                                           &option::kCompareEventDigests,
+                                           &option::kPlan,
+                                           &option::kSet,
+                                           &option::kSystem,
+                                           &option::kUpgrade};
 
 bool is_same(const fs::path& one, const fs::path& other) {
     std::error_code missing;
@@ -54,6 +65,32 @@ bool is_part_in(const std::string& folder, const std::string& file) {
     return false;
 }
 
+// A value may be a list of files, or a command.
+void add_with_parts(std::string value, std::vector<std::string>* inputs) {
+    inputs->push_back(value);
+    std::ranges::replace(value, ',', ' ');
+    std::istringstream parts(value);
+    for (std::string part; parts >> part;) inputs->push_back(part);
+}
+
+// Like a FileGuard, for all commands: a file is replaced only by one of its own format.
+const char* unless_same_format(const Option* option, const std::string& path) {
+    const auto begins_with = [&](char wanted) {
+        char first = wanted;  // an empty file has any format
+        std::ifstream(path) >> first;
+        return first == wanted;
+    };
+    if (option == &option::kJson || option == &option::kTrace)
+        return begins_with('{') ? nullptr : "is not JSON";
+    if (option == &option::kJunit) return begins_with('<') ? nullptr : "is not XML";
+    if (option == &option::kHtml) return begins_with('<') ? nullptr : "is not HTML";
+    // The other formats have no such mark.
+    constexpr std::string_view kEndings[] = {".c",  ".cc", ".cpp",  ".h",  ".hpp", ".go", ".rs",
+                                             ".py", ".js", ".java", ".sh", ".mjs", ".so"};
+    const bool is_code = std::ranges::count(kEndings, fs::path(path).extension().string()) > 0;
+    return is_code ? "is part of a program" : nullptr;
+}
+
 }  // namespace
 
 bool is_input(const CommandTable& table, const Arguments& given, const std::string& path) {
@@ -66,6 +103,7 @@ bool is_input(const CommandTable& table, const Arguments& given, const std::stri
         inputs.insert(inputs.end(), given.options.at(each->name).begin(),
                       given.options.at(each->name).end());
     }
+    for (const std::string& value : std::exchange(inputs, {})) add_with_parts(value, &inputs);
     const std::string_view command = table.name;
     const auto reads = [&](const std::string& word) {
         const bool is_in_place = command == "shrink" && std::ranges::count(given.words, word) > 0;
@@ -105,6 +143,7 @@ std::optional<Error> check_outputs(const CommandTable& table, const Arguments& g
         if (!fs::exists(file, missing)) continue;
         const char* why = row.guard != nullptr ? row.guard(path) : nullptr;
         if (why == nullptr && is_input(table, given, path)) why = "is an input of this command";
+        if (why == nullptr) why = unless_same_format(row.option, path);
         if (why == nullptr) continue;
         return Error{fmt::format("--{} would replace '{}', which {}, so name another file", name,
                                  printable(path), why)};

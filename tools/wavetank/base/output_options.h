@@ -1,5 +1,5 @@
 // The files that the options of a command name for its results. No such file may be an input of the
-// same command, or be named twice. core/base/output_file.h writes them.
+// same command, have another format, or be named twice. core/base/output_file.h writes them.
 #pragma once
 
 #include <optional>

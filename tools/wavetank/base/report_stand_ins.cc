@@ -38,18 +38,23 @@ bool begins_with_any(std::string_view head, std::initializer_list<std::string_vi
     return std::ranges::any_of(beginnings, [&](auto each) { return head.starts_with(each); });
 }
 
+// The JSON of `measure` or `bench`.
+bool is_table(std::string_view head) {
+    return head.starts_with("{\n \"version\": 1,\n \"title\": ") ||
+           (head.starts_with("{\n  \"verdict\": ") &&
+            head.find("\n  \"conditions\": {") != head.npos);
+}
+
 bool is_our_json(std::string_view head) {
     const auto has = [&](std::string_view part) { return head.find(part) != head.npos; };
     std::string compact(head);  // a tool such as jq may have reformatted the report
     std::erase_if(compact, [](char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; });
     return (compact.starts_with("{\"build\":{") && has("\"compiler\":")) ||
            (compact.starts_with("{\"causes\":[") && has("\"unknown_runs\":")) ||
-           (head.starts_with("{\"number\":") && has("\"at_nanos\":")) ||
-           (head.starts_with("{\n  \"verdict\": ") && has("\n  \"conditions\": {")) ||
+           (head.starts_with("{\"number\":") && has("\"at_nanos\":")) || is_table(head) ||
            begins_with_any(head,
-                           {"{\"version\": 1, \"exit_code\": ", "{\n \"version\": 1,\n \"title\": ",
-                            "{\n \"causes\": [", "{\n \"histories\": [",
-                            "{\n \"scenarios\": [\n  {\n   \"file\": "}) ||
+                           {"{\"version\": 1, \"exit_code\": ", "{\n \"causes\": [",
+                            "{\n \"histories\": [", "{\n \"scenarios\": [\n  {\n   \"file\": "}) ||
            (head.starts_with("{\n \"") && has("\n \"version\": 1") &&
             (has("\n \"warnings\": [") || has("\n \"mistakes\": [") || has("\n \"leader\": ") ||
              has("\n \"damage\": [")));
@@ -147,7 +152,7 @@ void replace_reports(const Subcommand& command, const std::vector<std::string>& 
             std::error_code missing;
             const bool is_empty = std::filesystem::is_empty(path, missing);
             if (head.starts_with(kind.beginning) ||
-                (with_results && (is_empty || kind.is_report(head)) &&
+                (with_results && (is_empty || kind.is_report(head)) && !is_table(head) &&
                  !is_input(*command.table, given, path)))
                 write_stand_in(kind, path, message);
         }

@@ -150,8 +150,7 @@ examples:
     row::option(option::kRole, "witness",
                 "the same as voter; it serves no client if its own FILE gives it priority 0"),
     row::output(option::kJson,
-                "for status and member list: also write the result as JSON; - prints only that",
-                unless_json),
+                "for status and member list: also write the result as JSON; - prints only that"),
     row::option(option::kRequestId, "ID",
                 "an idempotency key for this write, at most 255 bytes. If it is repeated with the "
                 "same ID, it is executed only once, and has the same result. The cluster remembers "

@@ -27,6 +27,7 @@
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/end_by_signal.h"
 #include "tools/wavetank/base/json_output.h"
+#include "tools/wavetank/base/report_stand_ins.h"
 #include "tools/wavetank/load/bench_output.h"
 #include "tools/wavetank/load/bench_settings.h"
 #include "tools/wavetank/load/commands.h"
@@ -411,6 +412,10 @@ Result<Pool> read_pool(const std::string& list) {
     std::istringstream stream(list + separator);
     for (std::string file; std::getline(stream, file, separator);) {
         Result<ThroughputSession> session = bench::read_result_file(file);
+        if (!session.ok() && file.ends_with(".json")) {
+            return Error{printable(fmt::format(
+                "bench cannot read the JSON in '{}'; give the .sqlite file of --results", file))};
+        }
         if (!session.ok()) return session.error();
         if (pool.sessions.empty()) pool.name = std::filesystem::path(file).stem().string();
         pool.sessions.push_back(std::move(session.value()));
@@ -539,6 +544,7 @@ Result<int> measure_plan(const Program& program, const BenchSettings& settings,
     if (option::kCluster.in(arguments)) systems.front() = std::move(system.value());
     const Result<std::string> out = result_file(arguments);
     if (!out.ok()) return out.error();
+    if (const auto problem = begin_reports(arguments, "")) return Error{*problem};
     program.err << "results go to " << out.value() << "\n" << std::flush;
     std::optional<EndBySignal> signals;
     signals.emplace(program.err, directory,

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <charconv>
 #include <filesystem>
 #include <fstream>
 
@@ -11,6 +12,28 @@
 #include "tools/wavetank/base/option_names.h"
 
 namespace wavetank {
+namespace {
+
+// Each release has this text in its help. So its file is recognized without running it.
+constexpr const char* kMarkOfBuild = "usage: wavetank COMMAND [OPTIONS]";
+
+Result<double> read_loss(const std::string& text) {
+    const char* end = text.data() + text.size() - (text.ends_with('%') ? 1 : 0);
+    double percent = -1;
+    if (std::from_chars(text.data(), end, percent).ptr == end && percent >= 0 && percent <= 100)
+        return percent / 100;
+    return Error{printable("--loss-max is '" + text + "'; give a percentage from 0 to 100")};
+}
+
+bool is_program(const std::string& path) {
+    std::error_code missing;
+    if (!std::filesystem::is_regular_file(path, missing)) return false;
+    std::string start(4, '\0');
+    std::ifstream(path).read(start.data(), 4);
+    return start == "\177ELF" || start.starts_with("#!");
+}
+
+}  // namespace
 
 Result<uint64_t> read_percent(const std::string& name, std::string text) {
     if (text.ends_with('%')) text.pop_back();
@@ -26,18 +49,25 @@ bool is_system_file(const std::string& path) {
 Result<BaselineOptions> read_baseline_options(const Arguments& given) {
     BaselineOptions options{.path = option::kBaseline.text(given)};
     if (option::kLossMax.in(given)) {
-        const Result<uint64_t> percent = read_percent("--loss-max", option::kLossMax.text(given));
-        if (!percent.ok()) return percent.error();
-        options.loss_max = static_cast<double>(percent.value()) / 100;
+        const Result<double> loss = read_loss(option::kLossMax.text(given));
+        if (!loss.ok()) return loss.error();
+        options.loss_max = loss.value();
     }
     if (!option::kBaseline.in(given)) return options;
     if (options.path.empty()) return Error{"--baseline is empty; give a file"};
     std::error_code missing;
-    if (is_system_file(options.path) || !std::filesystem::is_regular_file(options.path, missing))
-        return options;
-    std::string start(4, '\0');
-    std::ifstream(options.path).read(start.data(), 4);
-    if (start != "\177ELF" && !start.starts_with("#!")) return options;
+    options.is_command = option::kExec.in(given) && options.path != "-" &&
+                         !std::filesystem::exists(options.path, missing);
+    if (is_system_file(options.path) || !is_program(options.path)) return options;
+    if (read_file(options.path).value_or("").find(kMarkOfBuild) == std::string::npos) {
+        options.is_command = option::kExec.in(given);
+        if (options.is_command) return options;
+        return Error{printable(
+            fmt::format("--baseline '{}' is a program, but no build of Wavetank. To compare two "
+                        "servers of your "
+                        "own, write: measure SCENARIO --exec NEW_COMMAND --baseline OLD_COMMAND",
+                        options.path))};
+    }
     options.program = std::filesystem::absolute(options.path).string();
     const auto version = run_to_end({.setup = {.words = {options.program, "--version"}}});
     if (!version.ok()) return version.error();

@@ -15,6 +15,7 @@ struct BaselineOptions {
     std::string program;
     std::string build;
     std::optional<double> loss_max;  // from 0 to 1
+    bool is_command = false;         // `path` is like the value of --exec, and is only simulated
 };
 Result<BaselineOptions> read_baseline_options(const Arguments& given);
 

@@ -13,6 +13,7 @@
 #include "reports/measure/measured_plot.h"
 #include "reports/measure/measured_tables.h"
 #include "scenarios/measure/measuring.h"
+#include "scenarios/run/executable/executable_trial.h"
 #include "scenarios/run/executable/saved_executable.h"
 #include "scenarios/run/executable/system_file.h"
 #include "scenarios/run/saved_failures.h"
@@ -163,9 +164,33 @@ Result<Runner*> add_library(const Program& program, const std::string& path, con
                             std::list<Library>* libraries) {
     if (!program.examples.empty())
         return Error{"--system is only for the key-value store of `wavetank`"};
+    if (path.empty()) return Error{"--system is empty; give a library"};
     const Result<SystemSetup> system = load_system_file({.library = path, .upgrade = std::nullopt});
     if (!system.ok()) return system.error();
     return &libraries->emplace_back(system.value(), core).runner;
+}
+
+// The server that this command starts, with the clients of --exec.
+Result<Runner*> add_command(Arguments given, const std::string& command, const Runner& core,
+                            std::list<Library>* libraries) {
+    given.options[option::kExec.name] = {command};
+    const Result<Executable> executable = read_executable(given);
+    if (!executable.ok()) return executable.error();
+    const auto system = load_executable(executable.value(), "", core.options().timeout);
+    if (!system.ok()) return system.error();
+    return &libraries->emplace_back(system.value(), core).runner;
+}
+
+// Two versions of the user's Raft are compared with each other, and not with our core.
+std::optional<Error> leave_out_core(const BaselineOptions& baseline,
+                                    std::vector<MeasuredSystem>* systems) {
+    if (!baseline.is_command && !is_system_file(baseline.path)) return std::nullopt;
+    std::erase_if(*systems,
+                  [](const auto& each) { return each.runner->engine().system().empty(); });
+    if (!systems->empty()) return std::nullopt;
+    return Error{printable(fmt::format(
+        "--baseline '{}' needs --system or --exec, for the Raft that is compared with it",
+        baseline.path))};
 }
 
 // Without --system, the libraries of saved failures take its place.
@@ -215,8 +240,9 @@ std::string build_text(const Program& program, const std::vector<MeasuredSystem>
     return text;
 }
 
-Result<Measured> measure_with_progress(const Program& program, const MeasureRequest& request,
-                                       Measuring& measuring) {
+Result<Measured> measure_with_progress(const Program& program, const Arguments& given,
+                                       const MeasureRequest& request, Measuring& measuring) {
+    if (const auto problem = begin_reports(given, "")) return Error{*problem};
     ProgressLine progress(program.err, program.err_is_terminal, measuring.planned(), {});
     Result<Measured> measured =
         measuring.run([&](const VerdictCounts& counts) { progress.show(counts); });
@@ -240,6 +266,7 @@ Result<std::string> json_of_build(const std::string& program, const Arguments& g
             words.push_back("--" + spelled + (value.empty() ? "" : "=" + value));
     }
     for (const LoadedScenario& file : files) words.push_back(file.file);
+    if (const auto problem = begin_reports(given, "")) return Error{*problem};
     const Result<ProgramResult> ended = run_to_end({.setup = {.words = words, .tied = true}});
     if (!ended.ok()) return ended.error();
     if (ended.value().code <= kExitUnknown) return ended.value().output;
@@ -251,15 +278,19 @@ Result<std::string> json_of_baseline(const Program& program, const Arguments& gi
                                      const BaselineOptions& baseline, MeasureRequest request,
                                      const Runner& core) {
     if (!baseline.program.empty()) return json_of_build(baseline.program, given, request.scenarios);
-    if (!is_system_file(baseline.path))
+    if (!baseline.is_command && !is_system_file(baseline.path))
         return read_text_file(baseline.path, {.name = "results", .bytes_max = 1 << 28});
     std::list<Library> libraries;
-    const Result<Runner*> runner = add_library(program, baseline.path, core, &libraries);
+    const Result<Runner*> runner = baseline.is_command
+                                       ? add_command(given, baseline.path, core, &libraries)
+                                       : add_library(program, baseline.path, core, &libraries);
     if (!runner.ok()) return runner.error();
-    request.systems = {{name_of_library(baseline.path), runner.value()}};
+    request.systems = {
+        {baseline.is_command ? "executable" : name_of_library(baseline.path), runner.value()}};
     Result<Measuring> measuring = Measuring::plan(request);
     if (!measuring.ok()) return measuring.error();
-    const Result<Measured> measured = measure_with_progress(program, request, measuring.value());
+    const Result<Measured> measured =
+        measure_with_progress(program, given, request, measuring.value());
     if (runner.value()->signal() != 0) return Error{"its runs were interrupted"};
     return measured.ok() ? Result<std::string>(measured_json(measured.value())) : measured.error();
 }
@@ -319,6 +350,9 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
         read_systems(program, arguments, request.value().scenarios, runner, &libraries);
     if (!systems.ok()) return systems.error();
     request.value().systems = systems.value();
+    if (auto error = leave_out_core(baseline.value(), &request.value().systems);
+        error && loaded.ok())
+        return *error;
     request.value().strict_notes = option::kStrictNotes.in(arguments);
     Result<Measuring> measuring = loaded.ok() ? Measuring::plan(request.value()) : loaded.error();
     if (!measuring.ok()) {
@@ -328,14 +362,14 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
     const auto before =
         read_baseline(program, arguments, baseline.value(), request.value(), runner);
     if (!before.ok()) return before.error();
-    if (const auto problem = begin_reports(arguments, "")) return Error{*problem};
     const Session session = session_from_now(runner);
-    Result<Measured> measured = measure_with_progress(program, request.value(), measuring.value());
+    Result<Measured> measured =
+        measure_with_progress(program, arguments, request.value(), measuring.value());
     if (!measured.ok()) return measured.error();
     measured.value().in_detail = option::kDetails.in(arguments);
-    if (const auto& [path, other, build, loss_max] = baseline.value(); !path.empty())
+    if (const BaselineOptions& old = baseline.value(); !old.path.empty())
         measured.value().comparison =
-            changes_since(before.value(), path, measured.value(), loss_max);
+            changes_since(before.value(), old.path, measured.value(), old.loss_max);
     if (json != nullptr) *json = measured_json(measured.value());
     const int code = report(program, measured.value(), output.value(), session);
     for (const MeasuredSystem& system : systems.value()) {
@@ -350,10 +384,6 @@ Result<int> run_with_core(const Program& program, const Arguments& given) {
     if (auto system = arguments.options.extract(option::kSystems.name)) {
         arguments.options[kLibraries.name] = system.mapped();
     }
-    // Two versions of a library are compared with each other, and not with our core.
-    if (is_system_file(option::kBaseline.text(given)) &&
-        (kLibraries.in(arguments) || option::kExec.in(arguments)))
-        arguments.options[option::kNoCore.name] = {""};
     return run_with_runner_and_json(program, arguments, measure_and_report);
 }
 

@@ -97,8 +97,10 @@ test-swarm: $(LIBRARY)
                        chosen.rules);
 }
 
-bool write(const std::filesystem::path& file, const std::string& text) {
-    return !make_folder(file.parent_path()) && !write_whole(file, text);
+// Returns an error message, or nothing on success.
+std::optional<std::string> write(const std::filesystem::path& file, const std::string& text) {
+    const std::optional<std::string> problem = make_folder_of(file);
+    return problem ? problem : write_whole(file, text);
 }
 
 Result<int> new_scenario(const Program& program, const Arguments& given) {
@@ -114,8 +116,7 @@ Result<int> new_scenario(const Program& program, const Arguments& given) {
     std::optional<std::string> problem;
     if (std::filesystem::exists(std::filesystem::symlink_status(file, none)))
         problem = fmt::format("cannot create '{}': it exists", file.string());
-    if (!problem) problem = make_folder_of(file);
-    if (!problem) problem = write_whole(file, kFirstScenario);
+    if (!problem) problem = write(file, kFirstScenario);
     if (problem) {
         program.err << *problem << "\n";
         return kExitNotWritten;
@@ -145,10 +146,12 @@ Result<int> run_new(const Program& program, const Arguments& given) {
         return kExitNotWritten;
     }
     const bool is_go = language == "go";
-    bool written = write(folder / "Makefile", makefile(*chosen, program, is_go));
-    for (const TemplateFile& file : chosen->files) written &= write(folder / file.name, file.text);
-    if (!written) {
-        program.err << fmt::format("cannot write all files to '{}'\n", given.words[1]);
+    auto unwritten = write(folder / "Makefile", makefile(*chosen, program, is_go));
+    for (const TemplateFile& file : chosen->files) {
+        if (!unwritten) unwritten = write(folder / file.name, file.text);
+    }
+    if (unwritten) {
+        program.err << *unwritten << "\n";
         return kExitNotWritten;
     }
     if (chosen->is_executable) {

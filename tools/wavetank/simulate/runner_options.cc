@@ -62,6 +62,8 @@ Result<SystemSetup> read_system(const Program& program, const Arguments& argumen
         return load_executable(executable.value(), option::kUpgrade.text(arguments), timeout);
     LibraryPaths paths{.library = option::kSystem.text(arguments)};
     if (option::kUpgrade.in(arguments)) paths.upgrade = option::kUpgrade.text(arguments);
+    if (paths.library.empty()) return Error{"--system is empty; give a library"};
+    if (paths.upgrade == "") return Error{"--upgrade is empty; give a library"};
     return load_system_file(paths, timeout);
 }
 

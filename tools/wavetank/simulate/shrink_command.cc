@@ -8,6 +8,7 @@
 #include "core/process/signal_guard.h"
 #include "reports/causes.h"
 #include "reports/reproduction.h"
+#include "scenarios/language/files.h"
 #include "scenarios/reduce/shrink.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/executable_options.h"
@@ -38,6 +39,14 @@ std::string command_for(const Runner& runner, const std::string& file) {
     std::string command = fmt::format("{} run {}", runner.options().program, path_word(file));
     if (!runner.engine().system().empty()) command += " " + words_of(runner.engine().system());
     return command;
+}
+
+// A FileGuard. A scenario may have any name, but those of `shrink` have a story.
+const char* unless_other_than_scenario(const std::string& path) {
+    const std::string text = "\n" + read_file(path).value_or("");
+    const bool may_go =
+        text == "\n" || names_a_scenario(path) || text.find("\nstory:") != text.npos;
+    return may_go ? nullptr : "is not a scenario";
 }
 
 Result<int> run_shrink(const Program& program, const Arguments& arguments, Runner& runner) {
@@ -114,7 +123,8 @@ there. FAILURE_FOLDER is a folder that 'run --out' wrote. The seed may also
 precede the scenario, without --seed.
 
 )"),
-    row::output(option::kTo, "write the scenario to this file instead of printing it"),
+    row::output(option::kTo, "write the scenario to this file instead of printing it",
+                unless_other_than_scenario),
     row::option(option::kDuration, "TIME", "the time limit of the search; default: 1m"),
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::as_for_run(option::kSystem),

@@ -269,7 +269,7 @@ TEST_F(CiTest, AFolderHasNoPartOfALargeFile) {
 TEST_F(CiTest, AFullDiskLeavesOldFilesWhole) {
     write("bad.textproto", "story: 'x' servers: 3 step { at: '1s' expect { voters: 2 } }");
     write("small.textproto", "story: 'mine'");
-    write("small.html", "mine");
+    write("small.html", "<p>mine");
     ASSERT_EQ(real("run bad.textproto --out out").code, 1);
     const auto sums = [&] {
         return shell("cksum out/bad-seed-1/[rs]* small.*; find . -name '.?*'").out;

@@ -22,6 +22,13 @@ says() {
     cat out err | grep -E -- "$1" >/dev/null || fail "nothing matches: $1"
 }
 
+# other_build LINE: writes the program `other`, which runs this line and then the real program.
+# The comment in it is the text by which a build is recognized.
+other_build() {
+    printf '#!/bin/sh\n# %s\n%s\nexec "%s" "$@"\n' "$("$program" --help | sed -n 1p)" "$1" "$program" >other
+    chmod +x other
+}
+
 baselines() {
     local runs=(measure failover --seeds 1..30 --figure failover --jobs 1) format
     local slower=(--set options.election_timeout_min=450ms --set options.election_timeout_max=900ms)
@@ -37,9 +44,7 @@ baselines() {
     sed -E '/^ *"(build|complete)":/d' before.json >release.json
     ends 0 "${runs[@]}" --baseline release.json --loss-max 0
     # Another build gets the same options. This one is slower.
-    # shellcheck disable=SC2016  # the script expands these
-    printf '#!/bin/sh\n[ "$1" = measure ] && set -- "$@" %s\nexec "%s" "$@"\n' "${slower[*]}" "$program" >other
-    chmod +x other
+    other_build "[ \"\$1\" = measure ] && set -- \"\$@\" ${slower[*]}"
     ends 0 "${runs[@]}" --vary servers=3,5 --baseline other --loss-max 0
     says '^ +5 +failover.mean +0\.[34]'
     cp "$library" before.so
@@ -54,6 +59,82 @@ baselines() {
     ends 64 bench cluster --dry-run --set network.latency=1ms
     ends 64 bench cluster --dry-run --set options.heartbeat=1ms
     ends 64 bench cluster --dry-run --vary servers=3,5 --servers 3
+}
+
+# No command that is refused changes a stored table.
+stored_tables() {
+    local runs=(measure failover --seeds 1..5 --figure failover --jobs 1) more
+    local cell=(bench cluster --payload 4 --concurrency 1 --repeats 1 --messages 5 --warmup-messages 1)
+    ends 0 "${runs[@]}" --json table.json --junit report.xml
+    ends 0 "${cell[@]}" --results real.sqlite --json real.json
+    cksum table.json real.json real.sqlite >sums
+    for more in "--json table.json" "--junit table.json"; do
+        read -ra words <<<"$more"
+        ends 64 "${runs[@]}" --baseline table.json "${words[@]}"
+        says 'is an input'
+        ends 64 "${runs[@]}" --baseline table.json "${words[@]}" --typo
+    done
+    ends 64 "${runs[@]}" --json table.json --junit report.xml --typo
+    grep -q 'exit code 64' report.xml || fail "the earlier PASS is still in the report"
+    ends 64 "${runs[@]}" --json table.json --baseline missing.json
+    ends 64 "${cell[@]}" --json real.json --typo
+    ends 64 "${cell[@]}" --baseline other.sqlite,real.json --json real.json
+    says 'is an input'
+    ends 64 "${cell[@]}" --baseline real.json
+    says 'give the .sqlite file'
+    cksum table.json real.json real.sqlite | cmp - sums || fail "a table has changed"
+    # Once the work has begun, the earlier verdict is gone. The other build looks at the file.
+    other_build "[ \"\$1\" = --version ] || cat '$PWD/table.json' '$PWD/real.json' >'$PWD/seen'"
+    ends 0 "${runs[@]}" --json table.json --baseline other
+    [[ $(grep -c no_result seen) == 1 ]] || fail "measure has left the earlier table while it ran"
+    ends 0 "${cell[@]}" --results again.sqlite --json real.json --baseline other
+    [[ $(grep -c no_result seen) == 1 ]] || fail "bench has left the earlier table while it ran"
+}
+
+# A comparison never passes without the system or the row that the baseline is about.
+forgotten_rows() {
+    local runs=(measure failover --seeds 1..5 --figure failover --jobs 1)
+    ends 0 "${runs[@]}" --system "$library" --json both.json
+    ends 0 "${runs[@]}" --system "$library" --baseline both.json --loss-max 2.5
+    says 'at most 2.5 %'
+    ends 2 "${runs[@]}" --baseline both.json --loss-max 5
+    says 'system=student was not measured'
+    ends 0 "${runs[@]}" --system "$library" --no-core --json library.json
+    ends 2 "${runs[@]}" --baseline library.json --loss-max 100
+    says 'system=student was not measured'
+    ends 0 "${runs[@]}" --vary servers=3,5 --json sizes.json
+    ends 2 "${runs[@]}" --vary servers=3 --baseline sizes.json --loss-max 5 --json now.json
+    says 'servers=5 .*was not measured'
+    ends 64 "${runs[@]}" --baseline "$library" --loss-max 5
+    says 'needs --system'
+    for limit in nan 101 -1 2,5 %; do ends 64 "${runs[@]}" --baseline both.json --loss-max=$limit; done
+    for command in run measure; do
+        ends 64 $command failover --seed 1 --system ""
+        says 'system is empty'
+    done
+    runs=(measure throughput --set duration=100ms --figure write_latency --jobs 1)
+    ends 0 "${runs[@]}" --seeds 1..5 --json latency.json
+    ends 2 "${runs[@]}" --seeds 6..10 --baseline latency.json --loss-max 5
+    says 'never has an interval'
+}
+
+# Only a build of Wavetank runs on the real machine.
+other_servers() {
+    echo 'story: "Calm." servers: 1 clients { count: 1 think { constant: "20ms" } } duration: "1s"' >calm.textproto
+    local runs=(measure calm.textproto --seeds 1..5 --figure throughput --jobs 1)
+    local words='{id} {peers} {dir} {heartbeat_ms} {election_ms}'
+    printf '#!/bin/sh\n: >"%s/started"\n' "$PWD" >foreign
+    chmod +x foreign
+    cp "$(dirname "$library")/example_server" new
+    cp new old
+    ends 64 "${runs[@]}" --baseline foreign
+    says 'no build of Wavetank'
+    ends 64 bench cluster --dry-run --baseline foreign
+    ends 64 "${runs[@]}" --exec "./new $words" --baseline ./foreign
+    [[ ! -e started ]] || fail "the baseline has run on the real machine"
+    ends 0 "${runs[@]}" --exec "./new $words" --baseline "./old $words" --loss-max 5
+    says '1 of 1 cells lost at most'
+    ends 0 "${runs[@]}" --baseline "$program" --loss-max 0
 }
 
 simulated() {
@@ -343,9 +424,7 @@ real() {
     ends 0 bench show writes.sqlite --format csv
     awk -F, 'NR > 1 && $13 >= 40e6 { ++found } END { exit found != 2 }' out || fail "no delay"
     # The other build shows the cluster file that its servers get.
-    # shellcheck disable=SC2016  # the script expands these
-    printf '#!/bin/sh\n[ "$1" = serve ] && cat "$5" >>"%s/seen"\nexec "%s" "$@"\n' "$PWD" "$program" >other
-    chmod +x other
+    other_build "[ \"\$1\" = serve ] && cat \"\$5\" >>'$PWD/seen'"
     ends 2 "${cell[@]}" --vary options.entries_per_message_max=7,8 --baseline other --loss-max 100 --results turns.sqlite
     [[ $(grep -c 'entries_per_message_max: 7' seen) == 3 ]] || fail "the baseline has not run with the setting"
     ends 2 bench show turns.sqlite --loss-max 100

@@ -40,7 +40,7 @@ NEED_SERVERS = {"bench", "calibrate", "client", "cluster", "inspect", "replay --
 OUTPUTS = "junit|html|json|trace|digests|plot|to|results|write-event-digests"
 FOREIGN = {"junit": '<?xml version="1.0"?>\n<testsuites><testsuite name="mine"/></testsuites>\n',
            "html": "<!DOCTYPE html>\n<title>Wavetank notes</title>\n",
-           "digests": "key 0123456789abcdef\n"}
+           "digests": "key 0123456789abcdef\n", "to": 'story: "mine"\n'}
 
 
 def help_of(*words):
@@ -86,6 +86,11 @@ class OutputFiles(unittest.TestCase):
             self.assertEqual(Path("input").read_text(), text)
             other.unlink()
 
+        source = Path("raft.c")
+        source.write_text("int history;\n")
+        self.assertEqual(self.call(source).returncode, 64)
+        self.assertEqual(source.read_text(), "int history;\n")
+
         file.write_text(foreign)
         for mistake in ("--typo", "missing"):
             if (self.command, mistake) not in (("check", "missing"), ("check-history", "missing")):
@@ -111,7 +116,8 @@ class OutputFiles(unittest.TestCase):
 
         result = file.read_bytes()
         self.call(file, "--typo")
-        if self.option in ("plot", "to", "write-event-digests"):
+        is_table = (self.command, self.option) == ("measure", "json")
+        if is_table or self.option in ("plot", "to", "write-event-digests"):
             self.assertEqual(file.read_bytes(), result)
         else:
             self.assertIn(b"exit code 64", file.read_bytes())
@@ -152,6 +158,13 @@ class OutputFiles(unittest.TestCase):
                                   capture_output=True)
             self.assertEqual(done.returncode, 0)
             self.assertIn("seed: 1", file.read_text())
+
+    def test_a_new_project_says_why_it_is_not_written(self):
+        with tempfile.TemporaryDirectory() as folder:
+            done = subprocess.run([PROGRAM, "new", "system", "--language", "c", f"{folder}/mine"],
+                                  capture_output=True, text=True, preexec_fn=fill_the_disk)
+            self.assertEqual(done.returncode, 74)
+            self.assertIn("File too large", done.stderr)
 
     def test_standard_output_keeps_what_it_has(self):
         for option, beginning, verdict in (("--json", "{\n", '"verdict": "fail"'),
@@ -199,7 +212,7 @@ class OutputFiles(unittest.TestCase):
             run() { "$0" explain input --seed 1 --html "$1" >/dev/null; }
             run whole
             mkdir small && mount -t tmpfs -o size=$(($(stat -c %s whole) + 8192)) small small
-            echo mine >small/page && ln small/page small/twin
+            echo "<p>mine" >small/page && ln small/page small/twin
             run small/page
             cat small/twin"""
         with tempfile.TemporaryDirectory() as folder:
@@ -207,7 +220,7 @@ class OutputFiles(unittest.TestCase):
             done = subprocess.run([*alone, "sh", "-c", script, PROGRAM], cwd=folder, text=True,
                                   capture_output=True)
             self.assertIn("No space left", done.stderr)
-            self.assertEqual(done.stdout, "mine\n")
+            self.assertEqual(done.stdout, "<p>mine\n")
 
     def test_inputs_that_no_word_names(self):
         def run(words):

@@ -96,7 +96,7 @@ json_of_files() {
     ends 0 measure calm.textproto --seed 1 --json -
     cmp out printed || fail "--json and --format json differ"
     for command in measure hunt; do
-        cp printed earlier.json
+        ends 0 run calm.textproto --json earlier.json
         ends 64 $command calm.textproto --system missing.so --json earlier.json
         holds earlier.json 'j == {"version": 1, "exit_code": 64}'
     done
