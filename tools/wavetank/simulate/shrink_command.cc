@@ -53,10 +53,6 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
     Result<ShrinkRequest> request = read_shrink_request(arguments);
     if (!request.ok()) return request.error();
     const std::string& file = request.value().file;
-    if (const auto problem = file.empty() ? std::nullopt : check_writable(file)) {
-        program.err << *problem << "\n";
-        return kExitNotWritten;
-    }
     const auto selected = load_selection(runner, request.value().run.selection);
     if (!selected.ok()) {
         program.err << selected.error().message << "\n";
@@ -64,6 +60,12 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
     }
     const Result<Selected> scenario = the_scenario(selected.value(), &request.value().run);
     if (!scenario.ok()) return scenario.error();
+    std::optional<std::string> unwritable = file.empty() ? std::nullopt : make_folder_of(file);
+    if (!unwritable && !file.empty()) unwritable = check_writable(file);
+    if (unwritable) {
+        program.err << *unwritable << "\n";
+        return kExitNotWritten;
+    }
     const uint64_t seed = *request.value().run.seed;
     const Setup setup = setup_of(runner.engine(), scenario.value(), seed);
 

@@ -159,6 +159,14 @@ class OutputFiles(unittest.TestCase):
             self.assertEqual(done.returncode, 0)
             self.assertIn("seed: 1", file.read_text())
 
+    def test_shrink_creates_the_folder(self):
+        with tempfile.TemporaryDirectory() as folder:
+            file = Path(folder, "tests/small")
+            for _ in range(2):
+                subprocess.run([PROGRAM, "shrink", "-", "--seed", "1", "-j1", "--to", file],
+                               input=SCENARIO, text=True, capture_output=True, check=True)
+            self.assertIn("seed: 1", file.read_text())
+
     def test_a_new_project_says_why_it_is_not_written(self):
         with tempfile.TemporaryDirectory() as folder:
             done = subprocess.run([PROGRAM, "new", "system", "--language", "c", f"{folder}/mine"],
