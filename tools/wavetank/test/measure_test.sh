@@ -122,7 +122,7 @@ forgotten_rows() {
 other_servers() {
     echo 'story: "Calm." servers: 1 clients { count: 1 think { constant: "20ms" } } duration: "1s"' >calm.textproto
     local runs=(measure calm.textproto --seeds 1..5 --figure throughput --jobs 1)
-    local words='{id} {peers} {dir} {heartbeat_ms} {election_ms}'
+    local flags='{id} {peers} {dir} {heartbeat_ms} {election_ms}'
     printf '#!/bin/sh\n: >"%s/started"\n' "$PWD" >foreign
     chmod +x foreign
     cp "$(dirname "$library")/example_server" new
@@ -130,9 +130,9 @@ other_servers() {
     ends 64 "${runs[@]}" --baseline foreign
     says 'no build of Wavetank'
     ends 64 bench cluster --dry-run --baseline foreign
-    ends 64 "${runs[@]}" --exec "./new $words" --baseline ./foreign
+    ends 64 "${runs[@]}" --exec "./new $flags" --baseline ./foreign
     [[ ! -e started ]] || fail "the baseline has run on the real machine"
-    ends 0 "${runs[@]}" --exec "./new $words" --baseline "./old $words" --loss-max 5
+    ends 0 "${runs[@]}" --exec "./new $flags" --baseline "./old $flags" --loss-max 5
     says '1 of 1 cells lost at most'
     ends 0 "${runs[@]}" --baseline "$program" --loss-max 0
 }
