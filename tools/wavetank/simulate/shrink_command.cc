@@ -8,6 +8,7 @@
 #include "core/process/signal_guard.h"
 #include "reports/causes.h"
 #include "reports/reproduction.h"
+#include "scenarios/language/files.h"
 #include "scenarios/reduce/shrink.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/executable_options.h"
@@ -40,14 +41,18 @@ std::string command_for(const Runner& runner, const std::string& file) {
     return command;
 }
 
+// A FileGuard. A scenario may have any name, but those of `shrink` have a story.
+const char* unless_other_than_scenario(const std::string& path) {
+    const std::string text = "\n" + read_file(path).value_or("");
+    const bool may_go =
+        text == "\n" || names_a_scenario(path) || text.find("\nstory:") != text.npos;
+    return may_go ? nullptr : "is not a scenario";
+}
+
 Result<int> run_shrink(const Program& program, const Arguments& arguments, Runner& runner) {
     Result<ShrinkRequest> request = read_shrink_request(arguments);
     if (!request.ok()) return request.error();
     const std::string& file = request.value().file;
-    if (const auto problem = file.empty() ? std::nullopt : check_writable(file)) {
-        program.err << *problem << "\n";
-        return kExitNotWritten;
-    }
     const auto selected = load_selection(runner, request.value().run.selection);
     if (!selected.ok()) {
         program.err << selected.error().message << "\n";
@@ -55,6 +60,12 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
     }
     const Result<Selected> scenario = the_scenario(selected.value(), &request.value().run);
     if (!scenario.ok()) return scenario.error();
+    std::optional<std::string> unwritable = file.empty() ? std::nullopt : make_folder_of(file);
+    if (!unwritable && !file.empty()) unwritable = check_writable(file);
+    if (unwritable) {
+        program.err << *unwritable << "\n";
+        return kExitNotWritten;
+    }
     const uint64_t seed = *request.value().run.seed;
     const Setup setup = setup_of(runner.engine(), scenario.value(), seed);
 
@@ -113,7 +124,8 @@ The result is a regression test, with enough seeds. FAILURE_FOLDER is a folder
 that 'run --out' wrote. The seed may also precede the scenario, without --seed.
 
 )"),
-    row::output(option::kTo, "write the scenario to this file instead of printing it"),
+    row::output(option::kTo, "write the scenario to this file instead of printing it",
+                unless_other_than_scenario),
     row::option(option::kDuration, "TIME", "the time limit of the search; default: 1m"),
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::as_for_run(option::kSystem),
