@@ -121,9 +121,10 @@ TEST_F(SearchTest, ASignalEndsShrink) {
 }
 
 TEST_F(SearchTest, ShrinkChecksFirstWhetherItCanWrite) {
-    const Ended shrunk = search("shrink 1 impatient.textproto --to nowhere/small.textproto");
+    const Ended shrunk =
+        search("shrink 1 impatient.textproto --to impatient.textproto/small.textproto");
     EXPECT_EQ(shrunk.code, 74);
-    EXPECT_THAT(shrunk.err, HasSubstr("cannot write 'nowhere/small.textproto'"));
+    EXPECT_THAT(shrunk.err, HasSubstr("cannot create the folder"));
     EXPECT_THAT(shrunk.err, Not(HasSubstr("runs in"))) << "nothing was searched";
 }
 
