@@ -209,12 +209,15 @@ std::string facts_of_run(const RunRecord& record, std::size_t width) {
         return paragraph(out, width) +
                paragraph(counted(record.crashes, "crash", "crashes"), width);
     }
+    // Zero also stands for an index that the servers do not show.
+    const std::string log =
+        record.highest_commit == 0
+            ? ""
+            : fmt::format(", log committed up to index {}", record.highest_commit);
     return paragraph(out, width) +
-           paragraph(
-               fmt::format("{}, {}, log committed up to index {}",
-                           counted(record.elections_won, "election", "elections"),
-                           counted(record.crashes, "crash", "crashes"), record.highest_commit),
-               width);
+           paragraph(fmt::format("{}, {}{}", counted(record.elections_won, "election", "elections"),
+                                 counted(record.crashes, "crash", "crashes"), log),
+                     width);
 }
 
 std::string facts_of_many(const Session& session, std::size_t width) {

@@ -238,7 +238,7 @@ TEST(Result, WhatPassedIsAFewFacts) {
               "PASS  storm, seed 1: 2.71 s simulated in 0.25 s\n"
               "      A leader crashes.\n"
               "      308 client operations ok; longest outage 301 ms\n"
-              "      2 elections, 1 crash, log committed up to index 0\n"
+              "      2 elections, 1 crash\n"
               "      digest 000000000000abc1\n"
               "      events:  wavetank replay 1 scenarios/storm.textproto\n");
     EXPECT_THAT(result_text(session, {.colour = true}), StartsWith("\x1b[1;32mPASS\x1b[0m  storm"));

@@ -1,5 +1,6 @@
 // How a client talks to an executable: an operation becomes bytes, and bytes become an answer.
 // Whatever does not clearly say what has happened is NotUnderstood, so its outcome is unknown.
+// An answer in the form of a value is a value, whatever it holds.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +27,16 @@ struct ServerAnswer {
     std::string text = {};
     uint32_t leader = 0;  // with Refused; zero: not known
     bool keeps_connection = true;
+
+    // Why an error might have the same form as this value.
+    enum class Doubt : uint8_t {
+        None,
+        BareBody,  // no text marks the body as a value
+        Wildcard,  // the pattern skips text, which might report an error
+    };
+    Doubt doubt = Doubt::None;
+    std::string whole = {};  // with a doubt: the answer
+    std::string word = {};   // with a doubt: the value, as it stands in `whole`
 };
 
 // Its functions keep no state. A connection has one request at a time.

@@ -92,6 +92,17 @@ std::string with_project_folder(std::string word) {
     return word;
 }
 
+// In a search path such as PYTHONPATH, "." is the project too. Elsewhere it may mean the disk.
+std::string with_project_in_search_path(std::string setting) {
+    setting += ':';
+    for (std::size_t at = 0; (at = setting.find(".:", at)) != setting.npos; ++at) {
+        if (setting[at - 1] == '=' || setting[at - 1] == ':')
+            setting.replace(at, 1, kProjectFolder);
+    }
+    setting.pop_back();
+    return setting;
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> split_command(std::string_view command) {
@@ -180,7 +191,8 @@ Result<CommandLine> command_line_of(std::string_view command, const wt_host& hos
             continue;
         }
         std::erase_if(line.environment, [&](const auto& each) { return each.starts_with(name); });
-        line.environment.push_back(with_project_folder(word));
+        line.environment.push_back(with_project_folder(
+            name.ends_with("PATH=") ? with_project_in_search_path(word) : word));
     }
     if (line.words.empty()) return Error{"it names no program"};
     std::string& program = line.words[0];

@@ -1,6 +1,7 @@
 #include "sim/exec/executable_server.h"
 
 #include <fmt/format.h>
+#include <netinet/in.h>
 #include <sys/syscall.h>
 
 #include <algorithm>
@@ -25,6 +26,12 @@ constexpr std::size_t kLinesKeptMax = kEarlierLinesKept + 200;
 // because the recovery tries a small write between two attempts of a large one.
 constexpr int kDoneInARowMin = 4;
 
+std::string shown_answer(std::string_view text) {
+    std::string shown = printable(text.substr(0, kShownLineBytesMax));
+    std::ranges::replace(shown, '\n', ' ');
+    return shown;
+}
+
 }  // namespace
 
 ExecutableServer::ExecutableServer(wt_host* host, ExecutableRun& run, const std::string& command)
@@ -46,6 +53,7 @@ std::unique_ptr<ServerLink> ExecutableServer::make_link() {
     }
     const Result<uint16_t> port = port_of(run_.plan, *host_);
     if (!port.ok()) exit_as_unknown(port.error().message);
+    if (host_->id == 1) run_.facts.client_port = port.value();
     return std::make_unique<ClientConnections>(
         client_, *run_.plan.protocol, ClientConnections::Server{host_->id, port.value()}, answered);
 }
@@ -90,6 +98,7 @@ void ExecutableServer::go_on() {
     }
     run_.facts.states[host_->id] = status_.state();
     run_.has_reports |= status_.is_reported();
+    run_.matched_patterns.insert(status_.matched().begin(), status_.matched().end());
     Instant next = Instant::never();
     for (const Program* program : {&server_, &client_}) {
         if (!program->process) continue;
@@ -101,6 +110,8 @@ void ExecutableServer::go_on() {
 
 void ExecutableServer::ask(uint64_t request, const wt_operation& operation) {
     if (has_stopped_) return;
+    if (operation.kind != WT_READ)
+        run_.written.add({static_cast<const char*>(operation.value.data), operation.value.size});
     if (link_->ask(request, operation)) {
         ++run_.facts.requests;
     } else {
@@ -131,6 +142,7 @@ void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer&
     ExecutableFacts::Answers& answers = run_.facts.answers.at(place);
     if (answer.kind == Kind::Done || answer.kind == Kind::Absent) {
         const bool is_done = answer.kind == Kind::Done;
+        if (is_done && kind == WT_READ) on_value(answer);
         ++(is_done ? answers.done : answers.absent);
         const auto unclear = run_.kinds_not_understood.find(place);
         if (is_done && unclear != run_.kinds_not_understood.end() &&
@@ -143,8 +155,7 @@ void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer&
     if (answer.kind == Kind::NotUnderstood) {
         ++answers.not_understood;
         run_.kinds_not_understood[place] = 0;
-        answers.example = printable(answer.text.substr(0, kShownLineBytesMax));
-        std::ranges::replace(answers.example, '\n', ' ');
+        answers.example = shown_answer(answer.text);
         wt_log(host_, ("[an answer that is not understood] " + answers.example).c_str());
     } else {
         ++run_.facts.refusals;
@@ -152,6 +163,28 @@ void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer&
     // A read has no effect in any case, so its client may ask another server at once.
     if (answer.kind == Kind::Refused || kind == WT_READ)
         wt_refuse(host_, request, answer.leader <= host_->servers ? answer.leader : 0);
+}
+
+void ExecutableServer::on_value(const ServerAnswer& answer) {
+    if (!run_.written.is_surely_value(answer)) {
+        exit_as_unknown(fmt::format(
+            "server {} answers a read with '{}', which fits --http 'value=...', but no client has "
+            "written that value; if it is an error, name it with absent=, refused= or unknown=; if "
+            "the server wraps its values, change value=; otherwise the server has damaged a value",
+            host_->id, shown_answer(answer.whole)));
+    }
+    if (run_.written.has(answer.text)) return;
+    ++run_.facts.unwritten_reads;
+    run_.facts.unwritten_example = shown_answer(answer.text);
+}
+
+void ExecutableServer::note_open_port(long socket) {
+    sockaddr_in6 address{};  // that of IPv4 has its port at the same place
+    socklen_t size = sizeof address;
+    ProcessHost::Call call{
+        SYS_getsockname, {socket, reinterpret_cast<long>(&address), reinterpret_cast<long>(&size)}};
+    if (server_.call(call) == 0 && address.sin6_family != AF_UNIX)
+        run_.facts.open_ports.insert(ntohs(address.sin6_port));
 }
 
 void ExecutableServer::on_end(const Program& program) {
@@ -186,6 +219,8 @@ long ExecutableServer::Program::call(Call& call) {
     const long result = owner_.host_->system_call(owner_.host_, &asked);
     if (result == WT_CALL_NOT_SIMULATED) call.deed = asked.deed;
     owner_.has_disk_error_ |= result == -EIO || result == -ENOSPC;
+    if (call.number == SYS_listen && result == 0 && owner_.host_->id == 1)
+        owner_.note_open_port(call.arguments[0]);
     return result;
 }
 

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "core/system/wavetank_system.h"
@@ -14,6 +15,7 @@
 #include "sim/exec/maelstrom/maelstrom_node.h"
 #include "sim/exec/printed_status.h"
 #include "sim/exec/server_link.h"
+#include "sim/exec/written_values.h"
 #include "sim/sealed/real_files.h"
 #include "sim/sealed/sealed_process.h"
 
@@ -29,6 +31,8 @@ struct ExecutableRun {
     uint32_t last_to_answer = 0;  // a server
     bool has_reports = false;     // some server has printed a report line
     MaelstromCluster maelstrom = {};
+    WrittenValues written = {};
+    std::set<std::size_t> matched_patterns = {};  // places in plan.status
     // The kinds of operations that have lately got an answer that is not understood, each with the
     // number of operations that were done since.
     std::map<std::size_t, int> kinds_not_understood = {};
@@ -78,6 +82,8 @@ class ExecutableServer {
     void make_folders_above_real_files();
     void read_wall_clock();
     void on_answer(uint64_t request, int kind, const ServerAnswer& answer);
+    void on_value(const ServerAnswer& answer);
+    void note_open_port(long socket);
     void on_end(const Program& program);
 
     wt_host* host_;

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "sim/exec/command_line.h"
@@ -63,6 +65,8 @@ ExecutableSystem::ExecutableSystem(const Executable& executable, const std::stri
       habits_(exports.habits),
       has_cas_(exports.cas),
       facts_(facts) {
+    for (const std::string& text : executable.status)
+        about_patterns_.push_back(fmt::format("the lines of --status '{}'", text));
     for (SystemLibrary* library : {&first_, &later_}) {
         const bool is_new = library == &later_ && !upgrade.empty();
         const std::string& command = is_new ? upgrade : executable.command;
@@ -80,11 +84,26 @@ ExecutableSystem::~ExecutableSystem() {
     facts_->inputs = {digest_text(files.value()), digest_text(digest_of_processor())};
 }
 
+// A pattern may be for a rare line, so it is only required if no other shows its kinds of facts.
+void ExecutableSystem::add_checks_of_patterns(std::vector<wt_check>* all) const {
+    const std::vector<TextPattern>& patterns = run_->plan.status;
+    std::set<std::string_view> seen;
+    for (const std::size_t place : run_->matched_patterns)
+        seen.merge(kinds_of_facts(patterns[place]));
+    for (std::size_t place = 0; place < patterns.size(); ++place) {
+        const bool is_required = !std::ranges::includes(seen, kinds_of_facts(patterns[place]));
+        all->push_back({about_patterns_[place].c_str(),
+                        run_->matched_patterns.contains(place) ? nullptr : "no line has matched",
+                        is_required ? WT_UNMET : 0});
+    }
+}
+
 std::vector<wt_check> ExecutableSystem::checks() {
     std::vector<wt_check> all = {{"that no server crashes", nullptr, 0}};
     if (!has_cas_) all.push_back({"compare-and-set", "the server does not have it", 0});
     if (!habits_.syncs_files)
         all.push_back({"errors of disks", "the server has synced no file in the trial run", 0});
+    add_checks_of_patterns(&all);
     uint64_t understood = 0;
     uint64_t not_understood = 0;
     for (const ExecutableFacts::Answers& answers : run_->facts.answers) {

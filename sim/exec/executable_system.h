@@ -27,13 +27,16 @@ class ExecutableSystem {
     std::vector<wt_check> checks();
 
  private:
+    void add_checks_of_patterns(std::vector<wt_check>* all) const;
+
     std::unique_ptr<ExecutableRun> run_;
     SystemLibrary first_;
     SystemLibrary later_;
     LibraryHabits habits_;
     bool has_cas_;
     ExecutableFacts* facts_;
-    std::string about_answers_;  // for `checks`
+    std::string about_answers_;                // for `checks`
+    std::vector<std::string> about_patterns_;  // likewise
 };
 
 // What every executable has, before its trial run.

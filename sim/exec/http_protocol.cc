@@ -41,7 +41,8 @@ constexpr AnswerName kAnswerNames[] = {
     {"absent", ServerAnswer::Kind::Absent, bit_of(WT_READ) | bit_of(WT_CAS)},
     {"mismatch", ServerAnswer::Kind::Absent, bit_of(WT_CAS)},
     {"value", ServerAnswer::Kind::Done, bit_of(WT_READ), kValueField},
-    {"ok", ServerAnswer::Kind::Done, bit_of(WT_WRITE) | bit_of(WT_CAS)}};
+    {"ok", ServerAnswer::Kind::Done, bit_of(WT_WRITE) | bit_of(WT_CAS)},
+    {"value", ServerAnswer::Kind::Done, bit_of(WT_READ)}};  // again, for a damaged one
 
 std::string filled(std::string_view text, const wt_operation& operation) {
     std::string out;
@@ -111,7 +112,19 @@ class TemplateProtocol final : public HttpProtocol {
             TextPattern::compile(whole, name.fields, TextPattern::Extent::Whole);
         if (!pattern.ok()) return pattern.error();
         if (name.name == "value" && !pattern.value().has("value")) return Error{"it lacks {value}"};
-        answers_.emplace(&name, std::move(pattern.value()));
+        using Doubt = ServerAnswer::Doubt;
+        const Doubt doubt = whole.substr(whole.find(' ')) == " {value}" ? Doubt::BareBody
+                            : whole.find('*') != whole.npos             ? Doubt::Wildcard
+                                                                        : Doubt::None;
+        answers_.emplace(&name, Answer{std::move(pattern.value()), doubt});
+        if (name.name != "value") return std::nullopt;
+        // A damaged value is any text up to the character that follows it in the pattern.
+        const std::string next = whole.substr(whole.find("{value}") + sizeof "{value}" - 1, 1);
+        const std::string any = next.empty() ? ".*" : "[^" + next + "]*";
+        const TextPattern::Field field[] = {{"value", any}};
+        pattern = TextPattern::compile(whole, field, TextPattern::Extent::Whole);
+        if (!pattern.ok()) return pattern.error();
+        answers_.emplace(std::end(kAnswerNames) - 1, Answer{std::move(pattern.value()), doubt});
         return std::nullopt;
     }
 
@@ -123,24 +136,35 @@ class TemplateProtocol final : public HttpProtocol {
 
     std::optional<ServerAnswer> answer_in(int kind, unsigned status,
                                           std::string_view body) const override {
-        const std::string text = fmt::format("{} {}", status, body);
-        for (const auto& [name, pattern] : answers_) {
+        // No pattern matches a zero byte, but a lost write often leaves some.
+        std::string text = fmt::format("{} ", status);
+        for (const char& c : body) text += c == '\0' ? "~00" : std::string_view(&c, 1);
+        for (const auto& [name, form] : answers_) {
             if ((name->operations & bit_of(kind)) == 0) continue;
-            std::optional<TextPattern::Values> values = pattern.match(text);
+            std::optional<TextPattern::Values> values = form.pattern.match(text);
+            // The body has lost the blank before an empty value.
+            if (!values && name->name == "value") values = form.pattern.match(text + " ");
             if (!values) continue;
             ServerAnswer answer{name->kind};
             const std::string& leader = (*values)["leader"];
             std::from_chars(leader.data(), leader.data() + leader.size(), answer.leader);
-            if (!pattern.has("value")) return answer;
-            const std::optional<std::string> value = bytes_of_plain_word(values->at("value"));
-            if (value) return ServerAnswer{name->kind, *value};
+            if (!form.pattern.has("value")) return answer;
+            answer.word = values->at("value");
+            answer.text = bytes_of_plain_word(answer.word).value_or(answer.word);
+            answer.doubt = form.doubt;
+            answer.whole = std::move(text);
+            return answer;
         }
         return std::nullopt;
     }
 
+    struct Answer {
+        TextPattern pattern;
+        ServerAnswer::Doubt doubt;
+    };
     std::map<int, Request> requests_;  // by the kind of the operation
     std::vector<std::string> headers_;
-    std::multimap<const AnswerName*, TextPattern> answers_;  // in the order of kAnswerNames
+    std::multimap<const AnswerName*, Answer> answers_;  // in the order of kAnswerNames
 };
 
 }  // namespace

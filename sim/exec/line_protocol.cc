@@ -21,9 +21,8 @@ ServerAnswer answer_in_line(int kind, std::string_view line) {
         std::from_chars(rest.begin(), rest.end(), refusal.leader);
         return refusal;
     }
-    if (verb == "VALUE" && kind == WT_READ) {
-        if (const auto value = bytes_of_plain_word(rest)) return {Kind::Done, *value};
-    }
+    if (verb == "VALUE" && kind == WT_READ)
+        return {Kind::Done, bytes_of_plain_word(rest).value_or(std::string(rest))};
     return {.kind = Kind::NotUnderstood, .text = std::string(line), .keeps_connection = false};
 }
 

@@ -49,13 +49,22 @@ Result<TextPattern> status_pattern(std::string_view text) {
     return Error{"it has neither {term} nor {commit}; for example: 'became {role} at term {term}'"};
 }
 
+std::set<std::string_view> kinds_of_facts(const TextPattern& pattern) {
+    std::set<std::string_view> kinds;
+    for (const TextPattern::Field& field : kStatusFields) {
+        if (field.name != "id" && pattern.has(field.name))
+            kinds.insert(field.name.substr(0, field.name.find('=')));
+    }
+    return kinds;
+}
+
 std::optional<Error> PrintedStatus::on_line(std::string_view line) {
     if (const std::size_t at = line.find(kReportMark); at != line.npos)
         return on_report(line.substr(line.find("term=", at)));
-    if (is_reported_ || patterns_.empty()) return std::nullopt;
+    if (patterns_.empty()) return std::nullopt;
     const std::string plain = without_colours(line);
-    for (const TextPattern& pattern : patterns_) {
-        if (const auto values = pattern.match(plain)) on_match(*values);
+    for (std::size_t place = 0; place < patterns_.size(); ++place) {
+        if (const auto values = patterns_[place].match(plain)) on_match(place, *values);
     }
     return std::nullopt;
 }
@@ -90,7 +99,7 @@ std::optional<Error> PrintedStatus::on_report(std::string_view fields) {
     return std::nullopt;
 }
 
-void PrintedStatus::on_match(const TextPattern::Values& values) {
+void PrintedStatus::on_match(std::size_t place, const TextPattern::Values& values) {
     const auto number = [&](std::string_view name, uint64_t otherwise) {
         const auto found = values.find(name);
         return found == values.end() ? otherwise : whole_number(found->second).value_or(otherwise);
@@ -102,6 +111,8 @@ void PrintedStatus::on_match(const TextPattern::Values& values) {
         if (!role) return;
     }
     if (number("id", id_) != id_) return;
+    matched_.insert(place);
+    if (is_reported_) return;
     if (role == WT_LEADER && !values.contains("term") && state_.role != WT_CANDIDATE) return;
     state_.commit = state_.applied = state_.last = std::max(state_.commit, number("commit", 0));
     const uint64_t term = number("term", state_.term);

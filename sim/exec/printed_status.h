@@ -8,6 +8,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,8 @@ namespace wavetank {
 
 // From a value of --status.
 Result<TextPattern> status_pattern(std::string_view text);
+// Which of "role", "term", "vote" and "commit" it shows.
+std::set<std::string_view> kinds_of_facts(const TextPattern& pattern);
 
 class PrintedStatus {
  public:
@@ -33,15 +36,18 @@ class PrintedStatus {
     // Its indexes are all the commit index.
     const wt_state& state() const { return state_; }
     bool is_reported() const { return is_reported_; }
+    // The places of the patterns that have matched a line about this server.
+    const std::set<std::size_t>& matched() const { return matched_; }
 
  private:
     std::optional<Error> on_report(std::string_view fields);
-    void on_match(const TextPattern::Values& values);
+    void on_match(std::size_t place, const TextPattern::Values& values);
 
     const std::vector<TextPattern>& patterns_;
     uint32_t id_;
     uint32_t servers_;
     wt_state state_{};
+    std::set<std::size_t> matched_;
     bool is_reported_ = false;
 };
 

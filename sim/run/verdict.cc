@@ -73,9 +73,10 @@ void add_checks_of_executable(const std::vector<wt_check>& own, bool is_unsafe, 
     // Answers that are not understood can explain a lack of progress, but no broken rule of safety.
     const bool lacks_progress = record->verdict() != Verdict::Pass && !is_unsafe;
     for (const wt_check& check : own) {
-        if (check.effect != WT_VOIDS_FAILURE || lacks_progress)
-            add_check_of_library(check, record);
+        if (check.effect != WT_VOIDS_FAILURE || lacks_progress) add_check_of_library(check, record);
     }
+    // These are patterns of --status. Another seed may print their lines.
+    for (Unmet& unmet : record->unmet) unmet.is_unsupported = false;
 }
 
 // Without a recovery, nothing else shows that a whole store has kept what was written.
@@ -294,9 +295,13 @@ void Simulation::Impl::record_unmet(RunRecord* record) {
     record->has_account = is_whole && setup_.has_requirements();
     timeline_.end_of_run(!setup_.measure.limits.empty(), record);
     if (!record->has_account || !timeline_.missed().empty()) {
-        // An assumption counts also among drawn steps.
-        record->has_account = is_whole && std::ranges::any_of(setup_.timeline, &Step::assume);
-        record->unmet.clear();
+        // An assumption counts also among drawn steps, and so does a pattern of --status.
+        const bool has_patterns = is_whole && !setup_.system.executable.status.empty();
+        record->has_account =
+            has_patterns || (is_whole && std::ranges::any_of(setup_.timeline, &Step::assume));
+        std::erase_if(record->unmet, [&](const Unmet& unmet) {
+            return !has_patterns || unmet.kind != RequirementKind::OfCheck;
+        });
         if (record->has_account && !timeline_.missed().empty())
             record->unmet = {{RequirementKind::OfStep, kKeyOfMissedSituation, timeline_.missed()}};
         return;

@@ -91,6 +91,8 @@ class ImageLoader {
             const std::string head = bytes_of_file(image_.files.back(), 0, kLineBytesMax);
             if (!head.starts_with("#!")) return true;
             const std::string line = without_blanks(head.substr(0, head.find('\n')).substr(2));
+            if (line.ends_with('\r'))
+                return fail(-ENOENT, path, "has Windows line endings (CRLF); save it with LF");
             const std::size_t gap = std::min(line.find_first_of(" \t"), line.size());
             std::vector<std::string>& words = command_.words;
             words.resize(std::max<std::size_t>(words.size(), 1));

@@ -457,14 +457,25 @@ std::string words_of(const Need& need) {
     return fmt::format("{} (line {})", need.words, need.step->written->line);
 }
 
+namespace {
+
+std::string words_for_system(Need need, const SystemSetup& system) {
+    if (!system.executable.command.empty() &&
+        (need.of == kShownState.of || need.of == kShownIndexes.of))
+        need.words += " through --status or a report line";
+    return words_of(need);
+}
+
+}  // namespace
+
 std::string unmet_need(const Setup& setup) {
     const std::optional<Need> need = first_unmet(needs_of(setup), setup.system.can());
-    if (need && need->step == nullptr) return words_of(*need);
+    if (need && need->step == nullptr) return words_for_system(*need, setup.system);
     for (const Unmet& left_out : setup.system.left_out) {
         if (setup.is_from_file && !setup.nemesis && left_out.kind == RequirementKind::OfFault)
             return "the random fault " + left_out.key;
     }
-    return need ? words_of(*need) : unmet_need_of_questions(setup);
+    return need ? words_for_system(*need, setup.system) : unmet_need_of_questions(setup);
 }
 
 std::string unmet_need_of_questions(const Setup& setup) {
@@ -477,7 +488,7 @@ std::string unmet_need_of_questions(const Setup& setup) {
             if (!question->of) continue;
             needs_keys |= question->of->is_about_key();
             const std::optional<Need> need = first_unmet(needs_of(*question), can);
-            if (need) return words_of({need->of, need->words, "", &step});
+            if (need) return words_for_system({need->of, need->words, "", &step}, setup.system);
         }
         if (needs_keys && !has_keys) return words_of({nullptr, "the key-value store", "", &step});
     }

@@ -1,8 +1,10 @@
 #include "scenarios/run/executable/executable_trial.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <csignal>
 #include <cstdio>
 
@@ -91,8 +93,23 @@ std::string mistake_of_client(const ExecutableFacts& facts) {
         return not_understood("a read of a key that exists", reads);
     if (reads.not_understood > 0 && reads.absent == 0)
         return not_understood("a read of a missing key", reads);
+    // If only some values are wrong, the server has a bug, which its runs will show.
+    if (facts.unwritten_reads > 0 && (facts.unwritten_reads == reads.done || reads.absent == 0)) {
+        return fmt::format(
+            "--client: in a trial run without faults, {}; one has returned the value '{}', which "
+            "no client has written",
+            reads.absent == 0 ? "no read says that a key is missing"
+                              : "no read returns a value as the server got it",
+            facts.unwritten_example);
+    }
     if (writes.done > 0 && reads.done + reads.absent > 0) return "";
-    const char* what = facts.requests == 0  ? "no server listens on its port"
+    const std::string closed = fmt::format(
+        "no server listens on its port; clients have tried port {} of server 1, which has opened "
+        "{}{}",
+        facts.client_port, facts.open_ports.empty() ? "none" : "",
+        fmt::join(facts.open_ports, ", "));
+    const char* what = facts.requests == 0  ? closed.c_str()
+                       : writes.done > 0    ? "the servers store values, but serve no read"
                        : facts.refusals > 0 ? "the servers refuse to serve; can they reach each "
                                               "other, and elect a leader?"
                                             : "the servers do not answer; is it their protocol?";
@@ -172,6 +189,15 @@ worker::TriedExecutable try_here(const SystemSetup& system, const LiveReport& re
     return tried;
 }
 
+// In the words of Wavetank, of the C library, of shells and of common runtimes.
+bool tells_of_missing_file(std::string text) {
+    for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    return std::ranges::any_of(
+        std::array{"no such", "nosuchfile", "not exist", "not found", "notfound", "not find",
+                   "not open", "unable to access", "no module", "readable folder"},
+        [&](const char* words) { return text.find(words) != text.npos; });
+}
+
 Error error_of_early_end(const ProcessEnd& end, bool is_maelstrom) {
     const Finding finding = finding_of(end);
     const std::string what = finding.message.substr(0, finding.message.find("; its output:\n"));
@@ -180,10 +206,12 @@ Error error_of_early_end(const ProcessEnd& end, bool is_maelstrom) {
         "--exec: a trial run without faults has ended: " + std::string(lines_of(what).back()),
         without_reasons_of_adapter(output));
     if (words.ends_with('\n')) words.pop_back();
-    if (is_maelstrom) return Error{words};
-    return Error{words +
-                 "\nA server starts in its empty folder {dir}. Write the files of the current "
-                 "directory as ./NAME, and allow other folders with --read."};
+    if (is_maelstrom || !tells_of_missing_file(words)) return Error{words};
+    return Error{
+        words +
+        "\nA server starts in its empty folder {dir}, and sees the current directory as /app. "
+        "./NAME becomes /app/NAME only in the words of the command. In a script or a search path, "
+        "write /app, as in /app/main.py or PYTHONPATH=/app. Allow other folders with --read."};
 }
 
 Result<SystemSetup> try_in_worker(const Executable& executable, Duration timeout) {

@@ -6,6 +6,7 @@
 #include "sim/exec/command_line.h"
 #include "sim/exec/plain_word.h"
 #include "sim/exec/printed_status.h"
+#include "sim/exec/written_values.h"
 
 namespace wavetank {
 namespace {
@@ -47,6 +48,12 @@ TEST(CommandLineTest, FindsTheProjectAndTheEnvironment) {
                 ElementsAre("/app/bin/s", "-cp", "/app/a:/app/b", "--c=/app/c", "../d", "X=1"));
     EXPECT_THAT(line.environment, Contains("TZ=CET"));
     EXPECT_THAT(line.environment, testing::Not(Contains("TZ=UTC")));
+}
+
+TEST(CommandLineTest, ADotIsTheProjectOnlyInASearchPath) {
+    const CommandLine line = line_of_second_server("PYTHONPATH=.:a.:..:. DATA=. s .");
+    EXPECT_THAT(line.environment, testing::IsSupersetOf({"PYTHONPATH=/app:a.:..:/app", "DATA=."}));
+    EXPECT_THAT(line.words, ElementsAre("s", "."));
 }
 
 TEST(CommandLineTest, OnlyALeadingWordDeclaresExt4) {
@@ -133,6 +140,37 @@ TEST(ClientProtocolTest, HttpUnderstandsOnlyItsTemplates) {
     EXPECT_EQ(protocol.answer(WT_WRITE, response("404", ""), false)->kind, Kind::NotUnderstood);
     EXPECT_FALSE(protocol.answer(WT_WRITE, "HTTP/1.0 200 OK\r\n\r\ndone", false));
     EXPECT_EQ(protocol.answer(WT_WRITE, "HTTP/1.0 200 OK\r\n\r\ndone\n", true)->kind, Kind::Done);
+}
+
+// The value that a read returns, after one that has returned the written value "abc1".
+std::string value_in(const std::string& pattern, const std::string& first,
+                     const std::string& body) {
+    const auto made = http_protocol({"read=GET /{key}", "write=PUT /{key} {value}", "ok=204",
+                                     "absent=404", "value=200 " + pattern});
+    WrittenValues written;
+    written.add("abc1");
+    EXPECT_TRUE(
+        written.is_surely_value(*made.value()->answer(WT_READ, response("200", first), false)));
+    const ServerAnswer answer = *made.value()->answer(WT_READ, response("200", body), false);
+    if (answer.kind != Kind::Done) return "(not understood)";
+    return written.is_surely_value(answer) ? answer.text : "(perhaps an error)";
+}
+
+TEST(ClientProtocolTest, ADamagedValueIsAValue) {
+    for (const std::string& value :
+         std::vector<std::string>{"", "ab", "abc1 \xff~", std::string(3, '\0')}) {
+        EXPECT_EQ(line_protocol()->answer(WT_READ, "VALUE " + value + "\n", false)->text, value);
+        EXPECT_EQ(value_in("{value}", "abc1", value), value);
+        EXPECT_EQ(value_in("is {value}", "is abc1", "is " + value), value);
+        EXPECT_EQ(value_in("<{value}>*", "<abc1> <7>", "<" + value + "> <8>"), value);
+    }
+}
+
+TEST(ClientProtocolTest, AnErrorThatFitsThePatternIsNoValue) {
+    for (const char* body : {"timeout", "error: no leader", "\"abc1\""})
+        EXPECT_EQ(value_in("{value}", "abc1", body), "(perhaps an error)");
+    EXPECT_EQ(value_in("<{value}>*", "<abc1> ok", "<> no leader"), "(perhaps an error)");
+    EXPECT_EQ(value_in("<{value}>", "<abc1>", "<> no leader"), "(not understood)");
 }
 
 TEST(PrintedStatusTest, IgnoresLateLinesAndThoseAboutOthers) {

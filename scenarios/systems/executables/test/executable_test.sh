@@ -64,6 +64,55 @@ part_bugs() {
     says 'does not answer compare-and-set.*WHAT'
 }
 
+# refused MESSAGE OPTIONS...: the trial run ends the command.
+refused() {
+    ends 64 run calm.textproto "${@:2}"
+    says "$1"
+}
+
+part_values() {
+    local answer='s/"VALUE %s\\n", pair->value/'
+    server emptying "$answer"'"VALUE %s\\n", random() % 10 ? pair->value : ""/'
+    ends 1 run calm.textproto --exec "./emptying $words"
+    says 'linearizability'
+    server adding "$answer"'"VALUE %s%s\\n", pair->value, random() % 10 ? "" : " \\xff junk"/'
+    ends 1 run calm.textproto --exec "./adding $words"
+    says 'junk'
+    server quoting "$answer"'"VALUE <%s>\\n", pair->value/'
+    refused "no read returns a value as the server got it.*'<" --exec "./quoting $words"
+    server inventing 's/writes ? "OK" : "NONE"/writes ? "OK" : verb == 71 ? "VALUE null" : "NONE"/'
+    refused "no read says that a key is missing.*'null'" --exec "./inventing $words"
+}
+
+part_starts() {
+    server good
+    printf '#!/bin/sh\nexec ./good "$@"\n' >relative.sh
+    printf '#!/bin/sh\r\nexec /app/good "$@"\r\n' >windows.sh
+    chmod +x ./*.sh
+    refused 'only in the words of the command.*write /app' --exec "./relative.sh $words"
+    refused 'windows.sh has Windows line endings' --exec "./windows.sh $words"
+    is_silent_on 'NAME'
+    server dying 's/^    put_entry(0, 0, "");/*(volatile int*)0 = 0;/'
+    refused 'SIGSEGV' --exec "./dying $words"
+    is_silent_on 'NAME'
+}
+
+part_patterns() {
+    server logging 's/^        report();/fprintf(stderr, "%s in %ld\\n", role == LEADER ? "leader" : "follower", current_term);/'
+    local server=(-j 1 --exec "./logging $words" --status '{role} in {term}')
+    ends 2 run calm.textproto --seeds 1..2 "${server[@]}" --status 'votd for {vote} in {term}'
+    says 'votd for'
+    ends 2 run --swarm --seeds 1..2 "${server[@]}" --status 'votd for {vote} in {term}'
+    says 'votd for'
+    ends 0 run calm.textproto "${server[@]}" --status '{role=follower}deposed in {term}'
+    says 'deposed'
+    is_silent_on 'index 0'
+    server silent 's/^        report();//'
+    echo 'story: "It names the leader." step { crash { target { leader: true } } }' >leader.textproto
+    ends 2 run leader.textproto --exec "./silent $words"
+    says '--status'
+}
+
 part_saved() {
     server mine '/fdatasync(log_file)/d'
     ends 1 run power_cuts.textproto --seeds 1..10 -j 1 --stop-on-failure --exec "./mine $words" --out failures
@@ -90,20 +139,18 @@ part_saved() {
 
 part_mistakes() {
     server good
-    refused() {
-        ends 64 run calm.textproto "${@:2}"
-        says "$1"
-    }
     refused 'server 1 does not start' --exec ./missing
     refused 'usage: server ID' --exec ./good
     refused '\{peer\} is no placeholder' --exec './good {peer}'
     refused 'no shell runs it' --exec "./good $words > log"
-    refused 'no server listens on its port' --exec "./good $words" --client line:1
+    refused 'no server listens on its port.*port 1 .*opened .*27000' --exec "./good $words" --client line:1
     refused 'is no protocol' --exec "./good $words" --client grpc:1
     refused 'needs --exec' --client line:1
     refused 'cannot be used together|exclude|not both' --exec ./good --system lib.so
     server chatty 's/"OK"/"stored"/'
     refused "no answer to a write is understood; the server has said 'stored'" --exec "./chatty $words"
+    server unsure 's/^    if (role != LEADER) {/if (*command == 71) { add(\&links[link].unsent, "UNKNOWN\\n"); return; } &/'
+    refused 'store values, but serve no read' --exec "./unsure $words"
     server silent 's/^        report();//'
     refused 'no pattern shows the leader' --exec "./silent $words" --status 'became {role} at term {term}'
 }
