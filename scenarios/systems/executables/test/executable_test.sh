@@ -108,8 +108,8 @@ part_patterns() {
     says 'deposed'
     is_silent_on 'index 0'
     server silent 's/^        report();//'
-    echo 'story: "It names the leader." step { crash { target { leader: true } } }' >leader.textproto
-    ends 2 run leader.textproto --exec "./silent $words"
+    echo 'story: "It names the leader." step { when { leader_exists: true } }' >leader.textproto
+    ends 64 run leader.textproto --exec "./silent $words"
     says '--status'
 }
 
