@@ -46,7 +46,9 @@ raft() {
 verdict() { { "$program" run kept.textproto --quiet --stop-on-failure || true; } | grep -oE -m1 '^(PASS|FAIL|UNKNOWN)'; }
 
 wrong=0
-for bug in ${*:-$(printf '%s\n' "${!bugs[@]}" | sort)}; do
+chosen=("$@")
+(($# > 0)) || mapfile -t chosen < <(printf '%s\n' "${!bugs[@]}" | sort)
+for bug in "${chosen[@]}"; do
     raft "${bugs[$bug]}"
     seed=$({ "$program" run --swarm --system ./raft.so --seeds 1..20000 --stop-on-failure --details 2>/dev/null || true; } |
         sed -nE 's/^seed ([0-9]+) fail$/\1/p' | sed -n 1p)
