@@ -9,7 +9,7 @@ declare -A groups=(
     [all]='*'
     [code]="* $no_prose"
     [build]=".ci tools/lib.sh *packages* tools/dependencies tools/cmake *CMake* *.cmake !.ci/test $no_prose"
-    [program]="core sim reports scenarios tools/wavetank tools/cluster tools/real tools/relay tools/throughput
+    [program]="core sim reports scenarios tools/wavetank tools/cluster tools/real tools/relay tools/runner tools/throughput
         !scenarios/bugs !scenarios/systems !reports/page/web $no_prose $no_tests"
     [kits]="scenarios/systems/kits scenarios/systems/template scenarios/systems/executables $no_prose $no_tests" # the program embeds them
     [systems]="scenarios/systems tools/wavetank/test/expect.sh $no_prose"

@@ -1,10 +1,5 @@
 add_subdirectory(generate)
 add_subdirectory(language)
-add_subdirectory(run)
-add_subdirectory(recorded)
-add_subdirectory(measure)
-add_subdirectory(reduce)
-add_subdirectory(hunt)
 add_subdirectory(systems)
 
 # The tests of releases leave out the files that are still the same here.

@@ -1,3 +1,4 @@
+add_subdirectory(runner)
 add_subdirectory(relay)
 add_subdirectory(cluster)
 add_subdirectory(real)

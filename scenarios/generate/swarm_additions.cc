@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "scenarios/generate/swarm_parts.h"
-#include "sim/run/recovery_time.h"
+#include "sim/check/liveness/recovery_time.h"
 #include "sim/setup/start.h"
 
 namespace wavetank {

@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "scenarios/generate/swarm_parts.h"
-#include "sim/run/recovery_time.h"
+#include "sim/check/liveness/recovery_time.h"
 
 namespace wavetank {
 namespace {

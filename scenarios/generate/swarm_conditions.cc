@@ -4,7 +4,7 @@
 
 #include "scenarios/generate/clock_error.h"
 #include "scenarios/generate/swarm_parts.h"
-#include "sim/run/recovery_time.h"
+#include "sim/check/liveness/recovery_time.h"
 
 namespace wavetank {
 namespace {

@@ -4,6 +4,7 @@ add_subdirectory(conformance)
 add_subdirectory(clients)
 add_subdirectory(library)
 add_subdirectory(linearizability)
+add_subdirectory(liveness)
 
 wavetank_layer(NAME sim/check
     SOURCES raft_oracles.cc

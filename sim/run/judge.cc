@@ -7,12 +7,12 @@
 #include "core/server/sessions.h"
 #include "sim/check/library/library_group.h"
 #include "sim/check/linearizability/check.h"
+#include "sim/check/liveness/client_limits.h"
 #include "sim/check/raft_oracles.h"
 #include "sim/check/safety/restored_disks.h"
 #include "sim/observe/differences.h"
 #include "sim/record/check_reasons.h"
 #include "sim/record/oracles.h"
-#include "sim/run/client_limits.h"
 #include "sim/setup/start.h"
 #include "sim/world/members.h"
 

@@ -10,18 +10,18 @@
 #include <vector>
 
 #include "core/base/inlining.h"
-#include "sim/check/clients/availability.h"
 #include "sim/check/clients/client_duties.h"
 #include "sim/check/clients/client_rules.h"
 #include "sim/check/clients/lineage.h"
 #include "sim/check/clients/no_effect_claims.h"
 #include "sim/check/clients/patience_rules.h"
 #include "sim/check/clients/replies.h"
-#include "sim/check/clients/service.h"
 #include "sim/check/clients/watches.h"
+#include "sim/check/liveness/availability.h"
+#include "sim/check/liveness/service.h"
+#include "sim/check/liveness/slow_work.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/oracle_group.h"
-#include "sim/run/slow_work.h"
 #include "sim/setup/setup.h"
 #include "sim/workload/clients.h"
 

@@ -6,8 +6,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "sim/check/liveness/recovery_time.h"
 #include "sim/record/oracles.h"
-#include "sim/run/recovery_time.h"
 #include "sim/timeline/step_effects.h"
 
 namespace wavetank {

@@ -5,12 +5,12 @@
 
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
+#include "sim/check/liveness/client_limits.h"
+#include "sim/check/liveness/recovery_time.h"
+#include "sim/check/liveness/standstill.h"
 #include "sim/record/check_reasons.h"
-#include "sim/run/client_limits.h"
-#include "sim/run/recovery_time.h"
 #include "sim/run/run_limits.h"
 #include "sim/run/simulation_impl.h"
-#include "sim/run/standstill.h"
 #include "sim/setup/limits.h"
 #include "sim/setup/start.h"
 

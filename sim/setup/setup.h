@@ -57,7 +57,7 @@ struct ClockSetup {
 
 // What the cluster must do after the faults have stopped. The first limit counts from the end of
 // the faults, the others from the end of the phase before. A limit that is given is hard; the
-// others follow the progress (sim/run/slow_work.h).
+// others follow the progress (sim/check/liveness/slow_work.h).
 struct LivenessSetup {
     bool owed = true;
     std::optional<Duration> leader_within;
@@ -66,7 +66,7 @@ struct LivenessSetup {
     bool fast_links_and_disks = false;               // see in_recovery
     bool bare_majority_first = false;                // it must serve before the others are repaired
     std::optional<Duration> stuck_after = {};        // replaces the default of each limit
-    std::optional<Duration> throughput_period = {};  // see sim/run/throughput_check.h
+    std::optional<Duration> throughput_period = {};  // see sim/check/liveness/throughput_check.h
 };
 WAVETANK_FIELDS(LivenessSetup, owed, leader_within, commit_within, caught_up_within,
                 fast_links_and_disks, bare_majority_first, stuck_after, throughput_period);

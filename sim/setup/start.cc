@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/library/library_server.h"
+#include "sim/hosting/library/library_server.h"
 #include "sim/setup/real_servers.h"
 #include "sim/workload/clients.h"
 #include "sim/world/past.h"

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sim/check/shadow/shadow.h"
-#include "sim/library/system_library.h"
+#include "sim/hosting/library/system_library.h"
 #include "sim/setup/setup.h"
 #include "sim/world/world.h"
 

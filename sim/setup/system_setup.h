@@ -1,11 +1,11 @@
-// Servers of a shared library (core/system) or an executable (sim/exec), or real processes, instead
-// of our simulated core.
+// Servers of a shared library (core/system) or an executable (sim/hosting/exec), or real processes,
+// instead of our simulated core.
 #pragma once
 
 #include <string>
 #include <vector>
 
-#include "sim/exec/executable.h"
+#include "sim/hosting/exec/executable.h"
 #include "sim/record/run_record.h"
 #include "sim/world/capabilities.h"
 

@@ -5,8 +5,8 @@
 #include <utility>
 #include <variant>
 
-#include "sim/exec/executable_plan.h"
 #include "sim/fault/targets.h"
+#include "sim/hosting/exec/executable_plan.h"
 #include "sim/setup/needs.h"
 #include "sim/setup/start.h"
 

@@ -79,7 +79,8 @@ struct WorkloadSetup {
     bool may_be_unanswered = false;
     Ratio watches;          // reads after which the client also waits until the value changes
     Duration keep_alive{};  // time until an idle session is kept alive; zero: it may expire
-    // The system need not take commands with values of `value_bytes` (sim/run/service_probe.h).
+    // The system need not take commands with values of `value_bytes`
+    // (sim/check/liveness/service_probe.h).
     bool size_may_be_refused = false;
     // Each client and reader waits like a real process (core/client/patience.h), and learns of lost
     // messages. Otherwise it repeats a request after each `request_timeout`.

@@ -5,7 +5,7 @@
 
 namespace wavetank {
 
-// What a library has done in a short run without faults (scenarios/run/library_trial.h).
+// What a library has done in a short run without faults (tools/runner/library_trial.h).
 struct LibraryHabits {
     bool shows_term = false;
     bool shows_indexes = false;  // the last, the committed and the applied one

@@ -1,7 +1,7 @@
-// What runs on a node: our own core (own_server.h), the Raft of a library (sim/library), or a real
-// process (sim/setup/real_servers.h). The node has the clock, the timer and the speed of the disk,
-// and decides when the server crashes. The server has everything else, also what is stored, which
-// stays while it is down.
+// What runs on a node: our own core (own_server.h), the Raft of a library (sim/hosting/library), or
+// a real process (sim/setup/real_servers.h). The node has the clock, the timer and the speed of the
+// disk, and decides when the server crashes. The server has everything else, also what is stored,
+// which stays while it is down.
 //
 // One place chooses the kind of server (sim/setup/start.cc). All others ask for an ability.
 #pragma once

@@ -9,7 +9,7 @@ if(WAVETANK_PROFILE AND NOT CMAKE_CXX_COMPILER_ID STREQUAL GNU)
 endif()
 
 # The layers that work at every event of a run, or at every request of a real server.
-set(WAVETANK_PROFILED_LAYERS "^(core/(base|client|fiber|quorum|raft|server|storage|tcp(/client)?|wire|applications/key_value)|sim/(check(/(shadow|safety|conformance|clients|linearizability))?|disk|fault|kernel|network|observe|record|run|storage|timeline|workload|world))$")
+set(WAVETANK_PROFILED_LAYERS "^(core/(base|client|fiber|quorum|raft|server|storage|tcp(/client)?|wire|applications/key_value)|sim/(check(/(shadow|safety|conformance|clients|linearizability|liveness))?|disk|fault|kernel|network|observe|record|run|storage|timeline|workload|world))$")
 
 function(wavetank_profile layer target)
     if(NOT layer MATCHES ${WAVETANK_PROFILED_LAYERS})

@@ -4,7 +4,7 @@ wavetank_layer(NAME tools/real
             real_needs.cc scenario_processes.cc server_numbers.cc torture/server_networks.cc
             torture/skewed_clocks.cc torture/torture.cc torture/torture_run.cc torture/torture_stage.cc
     DEPS core/application core/backup core/base core/config core/env core/process core/raft core/server
-         core/service core/storage core/tcp core/tcp/client reports scenarios/recorded scenarios/run
+         core/service core/storage core/tcp core/tcp/client reports tools/runner/recorded tools/runner
          sim/check/clients sim/kernel sim/network sim/observe sim/record sim/run sim/setup sim/world
          tools/cluster tools/relay
     LIBS fmt::fmt)

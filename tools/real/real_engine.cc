@@ -8,11 +8,11 @@
 #include <filesystem>
 
 #include "reports/stored/failure_folder.h"
-#include "scenarios/recorded/recorded_engine.h"
 #include "sim/record/oracles.h"
 #include "tools/real/real_cluster.h"
 #include "tools/real/real_needs.h"
 #include "tools/real/scenario_processes.h"
+#include "tools/runner/recorded/recorded_engine.h"
 
 namespace wavetank {
 namespace {

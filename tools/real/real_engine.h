@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/base/build_info.h"
-#include "scenarios/run/simulation_engine.h"
+#include "tools/runner/simulation_engine.h"
 
 namespace wavetank {
 

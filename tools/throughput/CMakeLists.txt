@@ -4,7 +4,7 @@ wavetank_layer(NAME tools/throughput
     SOURCES bench_hosts.cc calibration.cc delayed_links.cc machine.cc plan.cc prediction.cc result_file.cc
             runner.cc sitting.cc wavetank_system.cc
     DEPS core/base core/config core/storage core/tcp core/text core/tls reports reports/throughput
-         scenarios/run sim/setup tools/cluster tools/relay tools/throughput/load
+         tools/runner sim/setup tools/cluster tools/relay tools/throughput/load
     LIBS fmt::fmt SQLite::SQLite3
     PROTOS bench.proto)
 if(WAVETANK_FUZZ)

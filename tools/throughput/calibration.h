@@ -11,7 +11,7 @@
 #include "tools/throughput/system.h"
 
 namespace wavetank {
-class Engine;  // scenarios/run/engine.h
+class Engine;  // tools/runner/engine.h
 }
 
 namespace wavetank::bench {

@@ -9,7 +9,7 @@
 
 #include "core/config/deployment.h"
 #include "reports/throughput/throughput_table.h"
-#include "scenarios/run/varied_scenarios.h"
+#include "tools/runner/varied_scenarios.h"
 #include "tools/throughput/calibration.h"
 
 namespace wavetank {

@@ -10,7 +10,7 @@
 
 namespace wavetank {
 
-class Engine;  // scenarios/run/engine.h
+class Engine;  // tools/runner/engine.h
 
 class Predictor {
  public:

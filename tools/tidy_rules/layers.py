@@ -10,7 +10,7 @@ FREE = ("bench/", "tools/", "examples/", "scenarios/systems/")
 # The commands for real clusters must work without these layers, directly and indirectly.
 SERVER = "tools/wavetank/cluster"
 OF_SIMULATOR = ("sim", "scenarios/", "reports", "bench/", "core/system", "tools/throughput",
-                "tools/real", "tools/wavetank/simulate")
+                "tools/real", "tools/runner", "tools/wavetank/simulate")
 
 # Nothing in a top folder, not even a test, may include these others. bench/ stands above tools/.
 ABOVE = {"core": ("sim/", "reports/", "scenarios/", "tools/", "bench/"),

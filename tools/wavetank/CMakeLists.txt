@@ -5,7 +5,7 @@ add_subdirectory(load)
 
 wavetank_layer(NAME tools/wavetank
     SOURCES application_main.cc
-    DEPS core/application core/applications/key_value scenarios/run tools/wavetank/base tools/wavetank/cluster
+    DEPS core/application core/applications/key_value tools/runner tools/wavetank/base tools/wavetank/cluster
          tools/wavetank/load tools/wavetank/simulate
     TEST_DEPS core/storage)
 
@@ -19,7 +19,7 @@ if(wavetank_IS_TOP_LEVEL)
                    simulate/kept_failures.cc simulate/progress_line.cc
                    simulate/report_files.cc simulate/run_command.cc simulate/run_request.cc
                    simulate/run_session.cc simulate/runner_options.cc simulate/selection_options.cc)
-    target_link_libraries(wavetank_first PRIVATE wavetank_scenarios_run wavetank_tools_wavetank_base)
+    target_link_libraries(wavetank_first PRIVATE wavetank_tools_runner wavetank_tools_wavetank_base)
     wavetank_compile_as(wavetank_first cold)
     set_target_properties(wavetank_first PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0
                           RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "scenarios/run/simulation_engine.h"
+#include "tools/runner/simulation_engine.h"
 #include "tools/wavetank/base/program_main.h"
 #include "tools/wavetank/cluster/commands.h"
 #include "tools/wavetank/load/commands.h"

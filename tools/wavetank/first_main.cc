@@ -1,7 +1,7 @@
 // `wavetank_first`: only the command `run`, for the first verdict of tools/quickstart.
 #include "core/application/application.h"
 #include "core/applications/key_value/kv.h"
-#include "scenarios/run/simulation_engine.h"
+#include "tools/runner/simulation_engine.h"
 #include "tools/wavetank/base/program_main.h"
 #include "tools/wavetank/simulate/commands.h"
 

@@ -2,7 +2,7 @@
 // servers, it is built in half the time.
 #include "core/application/application.h"
 #include "core/applications/key_value/kv.h"
-#include "scenarios/run/simulation_engine.h"
+#include "tools/runner/simulation_engine.h"
 #include "tools/wavetank/base/program_main.h"
 #include "tools/wavetank/simulate/commands.h"
 

@@ -9,7 +9,7 @@
 
 #include "scenarios/generate/clock_error.h"
 #include "scenarios/generate/swarm_profiles.h"
-#include "sim/run/recovery_time.h"
+#include "sim/check/liveness/recovery_time.h"
 #include "sim/run/simulation.h"
 
 namespace wavetank {

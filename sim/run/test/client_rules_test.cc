@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/run/client_limits.h"
+#include "sim/check/liveness/client_limits.h"
 #include "sim/run/simulation.h"
 
 namespace wavetank {

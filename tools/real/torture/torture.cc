@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <random>
 
-#include "scenarios/run/simulation_engine.h"
+#include "tools/runner/simulation_engine.h"
 
 namespace wavetank {
 namespace {

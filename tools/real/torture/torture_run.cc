@@ -8,11 +8,11 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
-#include "scenarios/run/simulation_engine.h"
 #include "sim/record/oracles.h"
 #include "sim/run/judge.h"
 #include "sim/run/simulation.h"
 #include "tools/real/real_cluster.h"
+#include "tools/runner/simulation_engine.h"
 
 namespace wavetank {
 namespace {

@@ -16,7 +16,7 @@
 
 namespace wavetank {
 
-class Engine;  // scenarios/run/engine.h
+class Engine;  // tools/runner/engine.h
 
 // The exit codes of the program. 64 is EX_USAGE of sysexits.h, 74 is EX_IOERR. For a signal, 128 is
 // added to its number, as shells do.

@@ -4,7 +4,7 @@ wavetank_layer(NAME tools/wavetank/load
             torture_command.cc torture_replay.cc user_data.cc
     DEPS core/base core/config core/process core/server core/service core/storage core/text
          reports reports/measure reports/throughput
-         scenarios/language scenarios/recorded scenarios/run sim/record tools/cluster tools/real tools/throughput
+         scenarios/language tools/runner/recorded tools/runner sim/record tools/cluster tools/real tools/throughput
          tools/wavetank/base tools/wavetank/simulate
     LIBS fmt::fmt)
 

@@ -11,7 +11,7 @@
 #include "core/base/text.h"
 #include "reports/measure/measured.h"
 #include "scenarios/language/settings.h"
-#include "scenarios/run/varied_scenarios.h"
+#include "tools/runner/varied_scenarios.h"
 #include "tools/wavetank/base/option_names.h"
 
 namespace wavetank {

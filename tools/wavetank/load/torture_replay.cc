@@ -11,7 +11,7 @@
 #include "reports/checks.h"
 #include "reports/recorded_session.h"
 #include "reports/result.h"
-#include "scenarios/recorded/replay_recordings.h"
+#include "tools/runner/recorded/replay_recordings.h"
 #include "tools/wavetank/base/build_info.h"
 
 namespace wavetank {

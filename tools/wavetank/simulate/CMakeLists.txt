@@ -9,7 +9,7 @@ wavetank_layer(NAME tools/wavetank/simulate
             runner_options.cc selection_options.cc shrink_command.cc
             ${CMAKE_CURRENT_BINARY_DIR}/system_templates.cc
     DEPS core/base core/config core/process core/text reports reports/export reports/measure reports/page
-         scenarios/generate scenarios/hunt scenarios/language scenarios/measure scenarios/recorded
-         scenarios/reduce scenarios/run sim/check/linearizability sim/exec sim/histories sim/record
+         scenarios/generate tools/runner/hunt scenarios/language tools/runner/measure tools/runner/recorded
+         tools/runner/shrink tools/runner sim/check/linearizability sim/hosting/exec sim/histories sim/record
          tools/wavetank/base
     LIBS fmt::fmt nlohmann_json::nlohmann_json)

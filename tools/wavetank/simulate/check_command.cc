@@ -13,7 +13,7 @@
 #include "core/config/deployment.h"
 #include "scenarios/language/parse.h"
 #include "scenarios/language/warnings.h"
-#include "scenarios/run/varied_scenarios.h"
+#include "tools/runner/varied_scenarios.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/inert_output.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "sim/exec/command_line.h"
+#include "sim/hosting/exec/command_line.h"
 
 namespace wavetank {
 namespace {

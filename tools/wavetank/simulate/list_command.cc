@@ -7,7 +7,7 @@
 
 #include "core/base/text.h"
 #include "reports/causes.h"
-#include "scenarios/run/scenario_libraries.h"
+#include "tools/runner/scenario_libraries.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/selection_options.h"

@@ -8,7 +8,7 @@
 #include "core/process/installation.h"
 #include "reports/reproduction.h"
 #include "reports/stored/failure_folder.h"
-#include "scenarios/run/scenario_libraries.h"
+#include "tools/runner/scenario_libraries.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/system_templates.h"
 

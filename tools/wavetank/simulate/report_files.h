@@ -7,7 +7,7 @@
 #include <string>
 
 #include "reports/ci/junit.h"
-#include "scenarios/run/runner.h"
+#include "tools/runner/runner.h"
 #include "tools/wavetank/base/subcommand.h"
 
 namespace wavetank {

@@ -8,7 +8,7 @@
 
 #include "core/base/result.h"
 #include "core/base/time.h"
-#include "scenarios/run/run_plan.h"
+#include "tools/runner/run_plan.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/subcommand.h"
 #include "tools/wavetank/simulate/report_files.h"

@@ -10,8 +10,8 @@
 
 #include "core/base/text.h"
 #include "reports/result.h"
-#include "scenarios/run/executable/executable_trial.h"
-#include "scenarios/run/executable/system_file.h"
+#include "tools/runner/executable/executable_trial.h"
+#include "tools/runner/executable/system_file.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/option_names.h"

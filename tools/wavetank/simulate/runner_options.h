@@ -6,8 +6,8 @@
 #include <functional>
 #include <string>
 
-#include "scenarios/reduce/trials.h"
-#include "scenarios/run/runner.h"
+#include "tools/runner/runner.h"
+#include "tools/runner/shrink/trials.h"
 #include "tools/wavetank/base/subcommand.h"
 
 namespace wavetank {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "scenarios/run/selection.h"
+#include "tools/runner/selection.h"
 #include "tools/wavetank/base/subcommand.h"
 
 namespace wavetank {

@@ -9,7 +9,7 @@
 #include "reports/causes.h"
 #include "reports/reproduction.h"
 #include "scenarios/language/files.h"
-#include "scenarios/reduce/shrink.h"
+#include "tools/runner/shrink/shrink.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/executable_options.h"
 #include "tools/wavetank/simulate/runner_options.h"

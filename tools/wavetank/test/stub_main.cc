@@ -19,8 +19,8 @@
 #include "core/base/hash.h"
 #include "core/base/sometimes.h"
 #include "scenarios/language/files.h"
-#include "scenarios/run/engine.h"
-#include "scenarios/run/scenario_libraries.h"
+#include "tools/runner/engine.h"
+#include "tools/runner/scenario_libraries.h"
 #include "tools/wavetank/application_main.h"
 #include "tools/wavetank/base/dispatch.h"
 

@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "core/base/text.h"
-#include "scenarios/run/simulation_engine.h"
+#include "tools/runner/simulation_engine.h"
 #include "tools/wavetank/simulate/commands.h"
 
 namespace wavetank {

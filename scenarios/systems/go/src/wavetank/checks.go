@@ -54,7 +54,7 @@ func hasRemark(what string) bool {
 	return false
 }
 
-// The printed line is for a process that ends before the run does (scenarios/run/workers/process_end.cc).
+// The printed line is for a process that ends before the run does (tools/runner/workers/process_end.cc).
 func addRemark(new remark, mark string) {
 	if !hasRemark(new.What) {
 		remarks = append(remarks, new)

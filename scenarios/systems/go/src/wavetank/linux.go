@@ -1,4 +1,4 @@
-// The way to Wavetank's simulated Linux (sim/linux), which has a server's sockets and files.
+// The way to Wavetank's simulated Linux (sim/hosting/linux), which has a server's sockets and files.
 package wavetank
 
 /*

@@ -1,0 +1,6 @@
+add_subdirectory(linux)
+add_subdirectory(sealed)
+add_subdirectory(loader)
+add_subdirectory(threads)
+add_subdirectory(library)
+add_subdirectory(exec)

@@ -1,0 +1,204 @@
+#include "sim/hosting/exec/command_line.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+#include "core/base/time.h"
+#include "sim/hosting/exec/text_pattern.h"
+#include "sim/hosting/sealed/real_files.h"
+
+namespace wavetank {
+namespace {
+
+constexpr std::string_view kFileSystemSetting = "WAVETANK_FILE_SYSTEM=";
+
+// Of the network 10.0.0.0/8, as the simulated Linux numbers its hosts.
+std::string address_of_server(uint32_t id) {
+    return fmt::format("10.0.{}.{}", id >> 8, id & 255);
+}
+
+std::map<std::string_view, std::string> values_of_placeholders(const wt_host& host) {
+    // Some servers refuse an election timeout of fewer heartbeats.
+    constexpr int64_t kHeartbeatsMin = 5;
+    const int64_t milli = milliseconds(1).nanos;
+    const int64_t election = std::max(host.election_timeout_min / milli, kHeartbeatsMin);
+    const int64_t heartbeat =
+        std::clamp<int64_t>(host.heartbeat_interval / milli, 1, election / kHeartbeatsMin);
+    std::string peers;
+    for (uint32_t id = 1; id <= host.servers; ++id)
+        peers += (id > 1 ? "," : "") + address_of_server(id);
+    return {{"id", std::to_string(host.id)},
+            {"index", std::to_string(host.id - 1)},
+            {"ip", address_of_server(host.id)},
+            {"dir", std::string(kDiskFolder)},
+            {"peers", peers},
+            {"servers", std::to_string(host.servers)},
+            {"heartbeat_ms", std::to_string(heartbeat)},
+            {"election_ms", std::to_string(election)}};
+}
+
+// The length of the text up to the brace that closes its first one; nothing if there is none.
+std::optional<std::size_t> length_in_braces(std::string_view text) {
+    int depth = 0;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        depth += static_cast<int>(text[i] == '{') - static_cast<int>(text[i] == '}');
+        if (depth == 0) return i + 1;
+    }
+    return std::nullopt;
+}
+
+// "{each:TEXT}" or "{others:TEXT}", perhaps with a separator before the colon.
+struct ServerList {
+    bool has_own = false;
+    char separator = ',';
+    std::size_t head = 0;  // the length up to TEXT
+};
+std::optional<ServerList> server_list_at(std::string_view text) {
+    for (const std::string_view name : {"{each", "{others"}) {
+        if (!text.starts_with(name)) continue;
+        const std::size_t colon = text.find(':');
+        if (colon > name.size() + 1) break;
+        return ServerList{name == "{each", colon > name.size() ? text[colon - 1] : ',', colon + 1};
+    }
+    return std::nullopt;
+}
+
+std::string text_of_list(const ServerList& list, std::string_view item, const wt_host& host) {
+    std::string all;
+    bool is_first = true;
+    for (uint32_t id = 1; id <= host.servers; ++id) {
+        if (id == host.id && !list.has_own) continue;
+        if (!std::exchange(is_first, false)) all += list.separator;
+        for (const char c : item) all += c == '%' ? std::to_string(id) : std::string(1, c);
+    }
+    return all;
+}
+
+bool is_assignment(std::string_view word) {
+    const std::size_t end =
+        word.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_");
+    return end != 0 && end != word.npos && word[end] == '=';
+}
+
+// A path may also follow "--option=", or be one of a list such as a class path.
+std::string with_project_folder(std::string word) {
+    for (std::size_t at = 0; (at = word.find("./", at)) != word.npos; ++at) {
+        if (at == 0 || std::string_view("=:,").find(word[at - 1]) != word.npos)
+            word.replace(at, 1, kProjectFolder);
+    }
+    return word;
+}
+
+// In a search path such as PYTHONPATH, "." is the project too. Elsewhere it may mean the disk.
+std::string with_project_in_search_path(std::string setting) {
+    setting += ':';
+    for (std::size_t at = 0; (at = setting.find(".:", at)) != setting.npos; ++at) {
+        if (setting[at - 1] == '=' || setting[at - 1] == ':')
+            setting.replace(at, 1, kProjectFolder);
+    }
+    setting.pop_back();
+    return setting;
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> split_command(std::string_view command) {
+    const auto is_among = [](char c, std::string_view all) { return all.find(c) != all.npos; };
+    std::vector<std::string> words;
+    bool is_in_word = false;
+    char quote = 0;
+    for (std::size_t i = 0; i < command.size(); ++i) {
+        const char c = command[i];
+        const char next = i + 1 < command.size() ? command[i + 1] : '\0';
+        if (c == '\0') return Error{"it has a zero byte"};
+        if (quote == 0 && (is_among(c, " \t\n") || (c == '\\' && next == '\n'))) {
+            is_in_word = false;
+            continue;
+        }
+        if (quote == 0 && !is_in_word && (is_among(c, "|&;<>") || (c == '2' && next == '>'))) {
+            return Error{
+                "no shell runs it, so it can have no |, &, ; or redirection; write a script that "
+                "ends in exec"};
+        }
+        if (!std::exchange(is_in_word, true)) words.emplace_back();
+        if (c == '\\' && next != '\0' &&
+            (quote == 0 || (quote == '"' && is_among(next, "\"\\$")))) {
+            words.back() += command[++i];
+        } else if (quote == 0 ? is_among(c, "'\"") : c == quote) {
+            quote = quote == 0 ? c : '\0';
+        } else {
+            words.back() += c;
+        }
+    }
+    if (quote != 0) return Error{fmt::format("a {} is not closed", quote)};
+    return words;
+}
+
+Result<std::string> with_placeholders(std::string_view text, const wt_host& host) {
+    const auto values = values_of_placeholders(host);
+    std::string out;
+    while (!text.empty()) {
+        // ${name} is a variable of a shell that the command starts.
+        const std::string_view name = out.ends_with('$') ? "" : placeholder_at(text);
+        if (const std::optional<ServerList> list = server_list_at(text)) {
+            const std::optional<std::size_t> length = length_in_braces(text);
+            if (!length) return Error{fmt::format("{} is not closed", text.substr(0, list->head))};
+            const Result<std::string> item =
+                with_placeholders(text.substr(list->head, *length - list->head - 1), host);
+            if (!item.ok()) return item.error();
+            out += text_of_list(*list, item.value(), host);
+            text.remove_prefix(*length);
+        } else if (name.empty()) {
+            out += text[0];
+            text.remove_prefix(1);
+        } else if (values.contains(name)) {
+            out += values.at(name);
+            text.remove_prefix(name.size() + 2);
+        } else {
+            std::string known;
+            for (const auto& each : values) known += fmt::format("{{{}}}, ", each.first);
+            return Error{fmt::format(
+                "{{{}}} is no placeholder; there are {}{{each:TEXT}} and {{others:TEXT}}", name,
+                known)};
+        }
+    }
+    return out;
+}
+
+Result<CommandLine> command_line_of(std::string_view command, const wt_host& host) {
+    const Result<std::string> text = with_placeholders(command, host);
+    if (!text.ok()) return text.error();
+    const Result<std::vector<std::string>> words = split_command(text.value());
+    if (!words.ok()) return words.error();
+    CommandLine line{
+        .words = {},
+        .environment = {fmt::format("PATH=/usr/local/bin:/usr/bin:/bin:{}", kProjectFolder),
+                        fmt::format("HOME={}", kDiskFolder), "LC_ALL=C.UTF-8", "TZ=UTC",
+                        "PYTHONDONTWRITEBYTECODE=1"}};
+    for (const std::string& word : words.value()) {
+        if (!line.words.empty() || !is_assignment(word)) {
+            line.words.push_back(with_project_folder(word));
+            continue;
+        }
+        const std::string name = word.substr(0, word.find('=') + 1);
+        if (name == kFileSystemSetting) {
+            if (word != name + "ext4")
+                return Error{fmt::format("'{}': the only value is ext4", word)};
+            line.relies_on_ext4 = true;
+            continue;
+        }
+        std::erase_if(line.environment, [&](const auto& each) { return each.starts_with(name); });
+        line.environment.push_back(with_project_folder(
+            name.ends_with("PATH=") ? with_project_in_search_path(word) : word));
+    }
+    if (line.words.empty()) return Error{"it names no program"};
+    std::string& program = line.words[0];
+    if (!program.starts_with('/') && program.find('/') != program.npos)
+        program = fmt::format("{}/{}", kProjectFolder, program);
+    return line;
+}
+
+}  // namespace wavetank

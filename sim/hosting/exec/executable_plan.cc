@@ -1,0 +1,106 @@
+#include "sim/hosting/exec/executable_plan.h"
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <filesystem>
+
+#include "sim/hosting/exec/command_line.h"
+#include "sim/hosting/exec/printed_status.h"
+
+namespace wavetank {
+namespace {
+
+constexpr std::string_view kDefaultClient = "line:27000";
+
+Result<std::unique_ptr<ClientProtocol>> protocol_named(std::string_view name,
+                                                       const std::vector<std::string>& http) {
+    if (name == "http") return http_protocol(http);
+    if (name != "line" && name != "etcd" && name != kMaelstromClient) {
+        return Error{
+            fmt::format("--client: '{}' is no protocol; give line:PORT, etcd:PORT, http:PORT or "
+                        "maelstrom. For any other "
+                        "protocol, see --client-exec",
+                        name)};
+    }
+    if (!http.empty()) return Error{"--http needs --client http:PORT"};
+    if (name == kMaelstromClient) return std::unique_ptr<ClientProtocol>();
+    return name == "line" ? line_protocol() : etcd_protocol();
+}
+
+Result<std::vector<ReadablePath>> readable_paths(const std::vector<std::string>& folders) {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    std::vector<ReadablePath> paths = {{fs::current_path(error), std::string(kProjectFolder)}};
+    if (error) return Error{"--exec: the current directory does not exist"};
+    for (const std::string& folder : folders) {
+        const std::string real = fs::canonical(folder, error);
+        if (error) return Error{fmt::format("--read '{}': {}", folder, error.message())};
+        std::string seen = (fs::absolute(folder, error) / "").lexically_normal();
+        seen.pop_back();
+        if (seen.empty() || seen == "/tmp" || seen == kDiskFolder || seen == kProjectFolder) {
+            return Error{fmt::format(
+                "--read '{}' would hide the server's own folder of that name; give one below it",
+                folder)};
+        }
+        paths.push_back({real, seen});
+    }
+    return paths;
+}
+
+}  // namespace
+
+Result<ExecutablePlan> plan_of(const Executable& executable) {
+    const std::string_view client = executable.client.empty() ? kDefaultClient : executable.client;
+    const std::string_view name = client.substr(0, client.find(':'));
+    Result<std::unique_ptr<ClientProtocol>> protocol = protocol_named(name, executable.http);
+    if (!protocol.ok()) return protocol.error();
+    Result<std::vector<ReadablePath>> readable = readable_paths(executable.folders);
+    if (!readable.ok()) return readable.error();
+    ExecutablePlan plan{
+        .command = executable.command,
+        .client_command = executable.client_command,
+        .port = std::string(client.substr(std::min(name.size() + 1, client.size()))),
+        .protocol = std::move(protocol.value()),
+        .status = {},
+        .readable = std::move(readable.value())};
+    wt_host first{};
+    first.id = first.servers = 1;
+    if (plan.protocol) {
+        if (const Result<uint16_t> port = port_of(plan, first); !port.ok()) return port.error();
+    } else {
+        if (!plan.port.empty() && plan.port != "n0" && plan.port != "n1")
+            return Error{"--client: it is maelstrom, maelstrom:n0 or maelstrom:n1"};
+        if (!plan.client_command.empty()) return Error{"--client-exec is not for a Maelstrom node"};
+        plan.first_node = plan.port == "n1" ? 1 : 0;
+    }
+    if (const auto line = command_line_of(plan.command, first); !line.ok())
+        return Error{"--exec: " + line.error().message};
+    if (const auto line = command_line_of(plan.client_command, first);
+        !line.ok() && !plan.client_command.empty())
+        return Error{"--client-exec: " + line.error().message};
+    for (const std::string& text : executable.status) {
+        Result<TextPattern> pattern = status_pattern(text);
+        if (!pattern.ok())
+            return Error{fmt::format("--status '{}': {}", text, pattern.error().message)};
+        plan.status.push_back(std::move(pattern.value()));
+    }
+    return plan;
+}
+
+bool has_disk(const Executable& executable) {
+    return !executable.client.starts_with(kMaelstromClient) ||
+           executable.command.find("{dir}") != std::string::npos;
+}
+
+Result<uint16_t> port_of(const ExecutablePlan& plan, const wt_host& host) {
+    const Result<std::string> filled = with_placeholders(plan.port, host);
+    if (!filled.ok()) return Error{"--client: " + filled.error().message};
+    const std::string_view text = filled.value();
+    uint16_t port = 0;
+    if (std::from_chars(text.begin(), text.end(), port).ptr == text.end() && port != 0) return port;
+    return Error{
+        fmt::format("--client: '{}' is no port from 1 to 65535, as in {}", text, kDefaultClient)};
+}
+
+}  // namespace wavetank

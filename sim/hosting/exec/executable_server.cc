@@ -1,0 +1,274 @@
+#include "sim/hosting/exec/executable_server.h"
+
+#include <fmt/format.h>
+#include <netinet/in.h>
+#include <sys/syscall.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <ctime>
+
+#include "core/base/check.h"
+#include "core/base/text.h"
+#include "sim/hosting/exec/client_connections.h"
+#include "sim/hosting/exec/command_line.h"
+#include "sim/hosting/exec/run_exit.h"
+#include "sim/record/oracles.h"
+
+namespace wavetank {
+namespace {
+
+constexpr std::size_t kShownLineBytesMax = 400;
+constexpr std::size_t kEarlierLinesKept = 12;
+// A runtime prints the reason of a crash first, and then perhaps a stack for each thread.
+constexpr std::size_t kLinesKeptMax = kEarlierLinesKept + 200;
+// After that many, an answer that was not understood explains no lack of progress. One is too few,
+// because the recovery tries a small write between two attempts of a large one.
+constexpr int kDoneInARowMin = 4;
+
+std::string shown_answer(std::string_view text) {
+    std::string shown = printable(text.substr(0, kShownLineBytesMax));
+    std::ranges::replace(shown, '\n', ' ');
+    return shown;
+}
+
+}  // namespace
+
+ExecutableServer::ExecutableServer(wt_host* host, ExecutableRun& run, const std::string& command)
+    : host_(host), run_(run), status_(run.plan.status, host->id, host->servers) {
+    read_wall_clock();
+    make_folders_above_real_files();
+    server_.start(command);
+    if (!run.plan.client_command.empty()) client_.start(run.plan.client_command);
+    // The processes first run in an event, where they can also stop.
+    wt_wake_at(host_, wt_now(host_));
+}
+
+std::unique_ptr<ServerLink> ExecutableServer::make_link() {
+    const ServerLink::OnAnswer answered = std::bind_front(&ExecutableServer::on_answer, this);
+    if (!run_.plan.protocol) {
+        const auto write = [this](std::string_view bytes) { server_.process->write_input(bytes); };
+        return std::make_unique<MaelstromNode>(
+            MaelstromNode::Parts{host_, run_.maelstrom, run_.plan.first_node, write, answered});
+    }
+    const Result<uint16_t> port = port_of(run_.plan, *host_);
+    if (!port.ok()) exit_as_unknown(port.error().message);
+    if (host_->id == 1) run_.facts.client_port = port.value();
+    return std::make_unique<ClientConnections>(
+        client_, *run_.plan.protocol, ClientConnections::Server{host_->id, port.value()}, answered);
+}
+
+ExecutableServer::~ExecutableServer() {
+    if (host_->id == 1) run_.facts.last_lines = server_.last_lines();
+    if (run_.last_to_answer == host_->id) run_.last_to_answer = 0;
+}
+
+// The folder /tmp is simulated, so it lacks those that lead to a real file in it. A runtime that
+// resolves a path looks at each of them.
+void ExecutableServer::make_folders_above_real_files() {
+    constexpr std::string_view kTemporary = "/tmp/";
+    for (const ReadablePath& path : run_.plan.readable) {
+        if (!path.seen_as.starts_with(kTemporary)) continue;
+        for (std::size_t end = kTemporary.size();
+             (end = path.seen_as.find('/', end + 1)) != std::string::npos;) {
+            const std::string folder = path.seen_as.substr(0, end);
+            ProcessHost::Call call{SYS_mkdir, {reinterpret_cast<long>(folder.c_str()), 0755}};
+            server_.call(call);
+        }
+    }
+}
+
+// A fault may have stepped it since the last event.
+void ExecutableServer::read_wall_clock() {
+    timespec wall{};
+    ProcessHost::Call call{SYS_clock_gettime, {CLOCK_REALTIME, reinterpret_cast<long>(&wall)}};
+    CHECK(server_.call(call) == 0);
+    wall_ahead_ = seconds(wall.tv_sec) + nanoseconds(wall.tv_nsec - wt_now(host_));
+}
+
+void ExecutableServer::go_on() {
+    if (has_stopped_) return;
+    read_wall_clock();
+    server_.forget_old_lines();
+    client_.forget_old_lines();
+    for (bool has_moved = true; has_moved;) {
+        server_.run();
+        has_moved = client_.run();
+        has_moved |= link_->exchange();
+    }
+    run_.facts.states[host_->id] = status_.state();
+    run_.has_reports |= status_.is_reported();
+    run_.matched_patterns.insert(status_.matched().begin(), status_.matched().end());
+    Instant next = Instant::never();
+    for (const Program* program : {&server_, &client_}) {
+        if (!program->process) continue;
+        if (program->process->end()) return on_end(*program);
+        next = std::min(next, program->process->next_timer());
+    }
+    wt_wake_at(host_, next.nanos);
+}
+
+void ExecutableServer::ask(uint64_t request, const wt_operation& operation) {
+    if (has_stopped_) return;
+    if (operation.kind != WT_READ)
+        run_.written.add({static_cast<const char*>(operation.value.data), operation.value.size});
+    if (link_->ask(request, operation)) {
+        ++run_.facts.requests;
+    } else {
+        wt_refuse(host_, request, 0);
+    }
+    link_->exchange();
+    go_on();
+}
+
+void ExecutableServer::receive(std::string_view message) {
+    if (has_stopped_) return;
+    link_->receive(message);
+    link_->exchange();
+    go_on();
+}
+
+// Without a term, the server that has answered last counts as the leader. Only faults use that.
+wt_state ExecutableServer::state() const {
+    if (run_.has_reports && !status_.is_reported()) return {.role = WT_NOT_KNOWN_YET};
+    wt_state state = status_.state();
+    if (state.term == 0) state.role = run_.last_to_answer == host_->id ? WT_LEADER : WT_FOLLOWER;
+    return state;
+}
+
+void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer& answer) {
+    using Kind = ServerAnswer::Kind;
+    const auto place = static_cast<std::size_t>(kind);
+    ExecutableFacts::Answers& answers = run_.facts.answers.at(place);
+    if (answer.kind == Kind::Done || answer.kind == Kind::Absent) {
+        const bool is_done = answer.kind == Kind::Done;
+        if (is_done && kind == WT_READ) on_value(answer);
+        ++(is_done ? answers.done : answers.absent);
+        const auto unclear = run_.kinds_not_understood.find(place);
+        if (is_done && unclear != run_.kinds_not_understood.end() &&
+            ++unclear->second == kDoneInARowMin)
+            run_.kinds_not_understood.erase(unclear);
+        run_.last_to_answer = host_->id;
+        return wt_reply(host_, request,
+                        is_done ? wt_of(answer.text.data(), answer.text.size()) : wt_bytes{});
+    }
+    if (answer.kind == Kind::NotUnderstood) {
+        ++answers.not_understood;
+        run_.kinds_not_understood[place] = 0;
+        answers.example = shown_answer(answer.text);
+        wt_log(host_, ("[an answer that is not understood] " + answers.example).c_str());
+    } else {
+        ++run_.facts.refusals;
+    }
+    // A read has no effect in any case, so its client may ask another server at once.
+    if (answer.kind == Kind::Refused || kind == WT_READ)
+        wt_refuse(host_, request, answer.leader <= host_->servers ? answer.leader : 0);
+}
+
+void ExecutableServer::on_value(const ServerAnswer& answer) {
+    if (!run_.written.is_surely_value(answer)) {
+        exit_as_unknown(fmt::format(
+            "server {} answers a read with '{}', which fits --http 'value=...', but no client has "
+            "written that value; if it is an error, name it with absent=, refused= or unknown=; if "
+            "the server wraps its values, change value=; otherwise the server has damaged a value",
+            host_->id, shown_answer(answer.whole)));
+    }
+    if (run_.written.has(answer.text)) return;
+    ++run_.facts.unwritten_reads;
+    run_.facts.unwritten_example = shown_answer(answer.text);
+}
+
+void ExecutableServer::note_open_port(long socket) {
+    sockaddr_in6 address{};  // that of IPv4 has its port at the same place
+    socklen_t size = sizeof address;
+    ProcessHost::Call call{
+        SYS_getsockname, {socket, reinterpret_cast<long>(&address), reinterpret_cast<long>(&size)}};
+    if (server_.call(call) == 0 && address.sin6_family != AF_UNIX)
+        run_.facts.open_ports.insert(ntohs(address.sin6_port));
+}
+
+void ExecutableServer::on_end(const Program& program) {
+    const SealedEnd& end = *program.process->end();
+    const std::string words = program.name() + " " + end.deed;
+    const bool is_own = end.kind == SealedEnd::Kind::Exit || end.kind == SealedEnd::Kind::Signal;
+    if (!is_own) exit_as_unknown(words, program.last_lines());
+    if (has_disk_error_) {
+        has_stopped_ = true;
+        wt_log(host_, fmt::format("[{} after an error of its disk]", end.deed).c_str());
+        server_.process.reset();
+        client_.process.reset();
+        return wt_stop(host_);
+    }
+    if (&program == &client_) exit_as_unknown(words, program.last_lines());
+    exit_as_failure(kCrashRule, words, program.last_lines());
+}
+
+// --- Program ---
+
+Instant ExecutableServer::Program::now() {
+    return Instant{wt_now(owner_.host_)};
+}
+
+Duration ExecutableServer::Program::wall_ahead() {
+    return owner_.wall_ahead_;
+}
+
+long ExecutableServer::Program::call(Call& call) {
+    wt_system_call asked{call.number, {}, call.token, 0, 0, ""};
+    std::ranges::copy(call.arguments, asked.arguments);
+    const long result = owner_.host_->system_call(owner_.host_, &asked);
+    if (result == WT_CALL_NOT_SIMULATED) call.deed = asked.deed;
+    owner_.has_disk_error_ |= result == -EIO || result == -ENOSPC;
+    if (call.number == SYS_listen && result == 0 && owner_.host_->id == 1)
+        owner_.note_open_port(call.arguments[0]);
+    return result;
+}
+
+void ExecutableServer::Program::on_line(std::string_view line, bool is_error, Instant) {
+    if (is_server_ && !is_error && owner_.link_->take_output(line)) return;
+    std::string shown = fmt::format("{}{}", is_server_ ? "" : "[client program] ",
+                                    line.substr(0, kShownLineBytesMax));
+    wt_log(owner_.host_, shown.c_str());
+    if (lines_.size() == kLinesKeptMax) lines_.erase(lines_.end() - kEarlierLinesKept);
+    lines_.push_back(std::move(shown));
+    if (!is_server_) return;
+    if (const auto error = owner_.status_.on_line(line))
+        exit_as_unknown(name() + " " + error->message);
+}
+
+void ExecutableServer::Program::start(const std::string& command) {
+    constexpr int kIdsOfProcess = 10'000;
+    const uint32_t number = is_server_ ? 1 : 2;
+    CommandLine line = command_line_of(command, *owner_.host_).value();
+    // Maelstrom starts its nodes in the current directory, and they must flush their output.
+    const bool is_maelstrom = !owner_.run_.plan.protocol;
+    if (!is_maelstrom) line.environment.emplace_back("PYTHONUNBUFFERED=1");
+    auto started = SealedProcess::start(
+        *this, owner_.run_.files,
+        {.words = line.words,
+         .environment = line.environment,
+         .working_folder = std::string(is_maelstrom ? kProjectFolder : kDiskFolder),
+         .seed = wt_random(owner_.host_),
+         .number = number,
+         .id = static_cast<int>(number) * kIdsOfProcess,
+         .has_input = is_maelstrom});
+    if (!started.ok())
+        exit_as_unknown(fmt::format("{} does not start: {}", name(), started.error().message));
+    process = std::move(started.value());
+}
+
+std::string ExecutableServer::Program::name() const {
+    return fmt::format("{}server {}", is_server_ ? "" : "the client program of ", owner_.host_->id);
+}
+
+std::string ExecutableServer::Program::last_lines() const {
+    std::string text;
+    for (const std::string& line : lines_) text += without_colours(line) + "\n";
+    return text;
+}
+
+void ExecutableServer::Program::forget_old_lines() {
+    while (lines_.size() > kEarlierLinesKept) lines_.pop_front();
+}
+
+}  // namespace wavetank

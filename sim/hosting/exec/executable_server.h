@@ -1,0 +1,100 @@
+// One start of one server of an executable: its process, perhaps that of the user's client program,
+// and the link of the clients. They all share the node's simulated Linux.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "core/system/wavetank_system.h"
+#include "sim/hosting/exec/executable_facts.h"
+#include "sim/hosting/exec/executable_plan.h"
+#include "sim/hosting/exec/maelstrom/maelstrom_node.h"
+#include "sim/hosting/exec/printed_status.h"
+#include "sim/hosting/exec/server_link.h"
+#include "sim/hosting/exec/written_values.h"
+#include "sim/hosting/sealed/real_files.h"
+#include "sim/hosting/sealed/sealed_process.h"
+
+namespace wavetank {
+
+// What all servers of a run share.
+struct ExecutableRun {
+    ExecutablePlan plan;
+    ExecutableFacts* wanted_facts;  // may be null
+    ExecutableFacts own_facts = {};
+    ExecutableFacts& facts = wanted_facts != nullptr ? *wanted_facts : own_facts;
+    RealFiles files{plan.readable};
+    uint32_t last_to_answer = 0;  // a server
+    bool has_reports = false;     // some server has printed a report line
+    MaelstromCluster maelstrom = {};
+    WrittenValues written = {};
+    std::set<std::size_t> matched_patterns = {};  // places in plan.status
+    // The kinds of operations that have lately got an answer that is not understood, each with the
+    // number of operations that were done since.
+    std::map<std::size_t, int> kinds_not_understood = {};
+};
+
+// Each function that gets an event may end this process (run_exit.h).
+class ExecutableServer {
+ public:
+    // `host` and `run` outlive it.
+    ExecutableServer(wt_host* host, ExecutableRun& run, const std::string& command);
+    ~ExecutableServer();
+
+    // After any event of the node.
+    void go_on();
+    void ask(uint64_t request, const wt_operation& operation);
+    void receive(std::string_view message);
+
+    wt_state state() const;
+    bool claims_durability() const { return status_.is_reported(); }
+
+ private:
+    // The node, as one process or the link sees it.
+    class Program final : public ProcessHost {
+     public:
+        Program(ExecutableServer& server, bool is_server) : owner_(server), is_server_(is_server) {}
+
+        Instant now() override;
+        Duration wall_ahead() override;
+        long call(Call& call) override;
+        void on_line(std::string_view line, bool is_error, Instant at) override;
+
+        void start(const std::string& command);
+        bool run() { return process && !process->end() && process->run(); }
+        std::string name() const;
+        std::string last_lines() const;
+        void forget_old_lines();
+
+        std::unique_ptr<SealedProcess> process;
+
+     private:
+        ExecutableServer& owner_;
+        bool is_server_;
+        std::deque<std::string> lines_;  // of the present event, and a few earlier ones
+    };
+
+    std::unique_ptr<ServerLink> make_link();
+    void make_folders_above_real_files();
+    void read_wall_clock();
+    void on_answer(uint64_t request, int kind, const ServerAnswer& answer);
+    void on_value(const ServerAnswer& answer);
+    void note_open_port(long socket);
+    void on_end(const Program& program);
+
+    wt_host* host_;
+    ExecutableRun& run_;
+    Program server_{*this, true};
+    Program client_{*this, false};
+    std::unique_ptr<ServerLink> link_ = make_link();
+    PrintedStatus status_;
+    Duration wall_ahead_;
+    bool has_disk_error_ = false;
+    bool has_stopped_ = false;
+};
+
+}  // namespace wavetank

@@ -1,0 +1,127 @@
+#include "sim/hosting/exec/executable_system.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "core/base/hash.h"
+#include "core/base/text.h"
+#include "sim/hosting/exec/command_line.h"
+#include "sim/hosting/exec/executable_server.h"
+#include "sim/hosting/exec/run_exit.h"
+
+namespace wavetank {
+namespace {
+
+ExecutableServer& server_at(void* server) {
+    return *static_cast<ExecutableServer*>(server);
+}
+
+bool relies_on_ext4(const std::string& command) {
+    wt_host first{};
+    first.id = first.servers = 1;
+    return command_line_of(command, first).value().relies_on_ext4;
+}
+
+void set_functions(const LibraryExports& exports, bool is_ext4, SystemLibrary* library) {
+    library->destroy = [](void* server) { delete &server_at(server); };
+    library->wake = [](void* server) { server_at(server).go_on(); };
+    library->synced = [](void* server, uint64_t) { server_at(server).go_on(); };
+    library->operation = [](void* server, uint64_t request, const wt_operation* operation) {
+        server_at(server).ask(request, *operation);
+    };
+    library->receive = [](void* server, uint32_t, wt_bytes message) {
+        server_at(server).receive({static_cast<const char*>(message.data), message.size});
+    };
+    library->describe = [](void*, wt_bytes message, char* text, std::size_t size) {
+        MaelstromNode::words_of_message({static_cast<const char*>(message.data), message.size})
+            .copy(text, size - 1);
+    };
+    library->look = [](void* server, wt_state* state) { *state = server_at(server).state(); };
+    library->claims_durability = [](void* server) { return server_at(server).claims_durability(); };
+    const int traits = (exports.indexes ? 0 : WT_SHOWS_ONLY_APPLIED) |
+                       (exports.cas ? 0 : WT_NO_CAS) | (is_ext4 ? 0 : WT_EXACT_FOLDER_SYNCS);
+    library->traits = [traits] { return traits | WT_PASSES_SYSTEM_CALLS; };
+}
+
+// A folder of --read may have gone since the plan was checked.
+ExecutablePlan checked_plan(const Executable& executable) {
+    Result<ExecutablePlan> plan = plan_of(executable);
+    if (!plan.ok()) exit_as_unknown(plan.error().message);
+    return std::move(plan.value());
+}
+
+}  // namespace
+
+LibraryExports exports_of_executable() {
+    SystemLibrary library;
+    set_functions({}, /*is_ext4=*/false, &library);
+    return library.exports();
+}
+
+ExecutableSystem::ExecutableSystem(const Executable& executable, const std::string& upgrade,
+                                   const LibraryExports& exports, ExecutableFacts* facts)
+    : run_(new ExecutableRun{checked_plan(executable), facts}),
+      habits_(exports.habits),
+      has_cas_(exports.cas),
+      facts_(facts) {
+    for (const std::string& text : executable.status)
+        about_patterns_.push_back(fmt::format("the lines of --status '{}'", text));
+    for (SystemLibrary* library : {&first_, &later_}) {
+        const bool is_new = library == &later_ && !upgrade.empty();
+        const std::string& command = is_new ? upgrade : executable.command;
+        set_functions(exports, relies_on_ext4(command), library);
+        library->create = [run = run_.get(), command](wt_host* host) {
+            return new ExecutableServer(host, *run, command);
+        };
+    }
+}
+
+ExecutableSystem::~ExecutableSystem() {
+    if (facts_ == nullptr) return;
+    Digest files;
+    for (const auto& [path, content] : run_->files.digests()) files.add_bytes(path).add(content);
+    facts_->inputs = {digest_text(files.value()), digest_text(digest_of_processor())};
+}
+
+// A pattern may be for a rare line, so it is only required if no other shows its kinds of facts.
+void ExecutableSystem::add_checks_of_patterns(std::vector<wt_check>* all) const {
+    const std::vector<TextPattern>& patterns = run_->plan.status;
+    std::set<std::string_view> seen;
+    for (const std::size_t place : run_->matched_patterns)
+        seen.merge(kinds_of_facts(patterns[place]));
+    for (std::size_t place = 0; place < patterns.size(); ++place) {
+        const bool is_required = !std::ranges::includes(seen, kinds_of_facts(patterns[place]));
+        all->push_back({about_patterns_[place].c_str(),
+                        run_->matched_patterns.contains(place) ? nullptr : "no line has matched",
+                        is_required ? WT_UNMET : 0});
+    }
+}
+
+std::vector<wt_check> ExecutableSystem::checks() {
+    std::vector<wt_check> all = {{"that no server crashes", nullptr, 0}};
+    if (!has_cas_) all.push_back({"compare-and-set", "the server does not have it", 0});
+    if (!habits_.syncs_files)
+        all.push_back({"errors of disks", "the server has synced no file in the trial run", 0});
+    add_checks_of_patterns(&all);
+    uint64_t understood = 0;
+    uint64_t not_understood = 0;
+    for (const ExecutableFacts::Answers& answers : run_->facts.answers) {
+        understood += answers.done + answers.absent;
+        not_understood += answers.not_understood;
+    }
+    if (not_understood == 0) return all;
+    all.push_back(
+        {"all answers",
+         "some were not understood, so their outcome is unknown; replay --narrate shows them",
+         WT_MAY_EXPLAIN_FAILURE});
+    if (run_->kinds_not_understood.empty()) return all;
+    about_answers_ = fmt::format(
+        "{} understood; one was '{}'",
+        understood == 0 ? "no answer was" : "the servers answer, but their last answers were not",
+        run_->facts.answers.at(run_->kinds_not_understood.begin()->first).example);
+    all.push_back({"the service to clients", about_answers_.c_str(), WT_VOIDS_FAILURE});
+    return all;
+}
+
+}  // namespace wavetank

@@ -1,0 +1,208 @@
+// Asks the library for the state of its server, and shows that to the world and the oracles.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "core/base/hash.h"
+#include "sim/hosting/library/library_server.h"
+#include "sim/hosting/library/threaded_library.h"
+#include "sim/world/world.h"
+
+namespace wavetank {
+namespace {
+
+std::vector<ServerId> servers_in(uint64_t bits) {
+    std::vector<ServerId> servers;
+    for (uint32_t i = 0; i < 64; ++i) {
+        if ((bits >> i & 1) != 0) servers.emplace_back(i + 1);
+    }
+    return servers;
+}
+
+// An exception ends the process here, while the caller's AdapterCall exists.
+template <class Function, class... Arguments>
+auto ask_adapter(const Function& function, Arguments... arguments) noexcept {
+    return function(arguments...);
+}
+
+bool is_locked(const SystemLibrary& library, void* server) {
+    return library.has_threads() && threaded_server_of(server).is_locked();
+}
+
+}  // namespace
+
+// The server may hold entries that it does not show.
+void LibraryServer::hide() {
+    if (world_.observer() != nullptr) world_.observer()->on_library_hidden(node_.id());
+}
+
+void LibraryServer::look() {
+    if (!library_->has_started(server_)) return hide();
+    const wt_state before = seen_;
+    wt_state now{};
+    {
+        const InsideServer scope = inside("wavetank_look");
+        ask_adapter(library_->look, server_, &now);
+    }
+    if (linux_.is_of_kit() && library_->claims_durability == nullptr)
+        has_sent_ |= linux_.has_kit_promised(now);
+    if (now.role == WT_NOT_KNOWN_YET) return hide();
+    losses_.clear();
+    const bool is_half_changed = (now.role & WT_HALF_CHANGED) != 0;
+    const uint32_t role = now.role & ~uint32_t{WT_HALF_CHANGED};
+    is_witness_ = role == WT_WITNESS;
+    if (role > WT_LEADER && !is_witness_) broken(fmt::format("has the unknown role {}", now.role));
+    now.role = is_witness_ ? uint32_t{WT_FOLLOWER} : role;
+    if (is_witness_) now.applied = now.commit;
+    latest_ = now;
+    for (auto& [number, held] : held_) held.before = held.before.value_or(now);
+    // The goroutine that would save its term may be held up, while another one sends old news.
+    if (!held_.empty()) has_sent_ = false;
+    if (is_half_changed) return hide();
+    seen_ = now;
+    if (!linux_.is_of_kit())
+        has_sent_ |= linux_.has_promised(now.term != before.term || now.vote != before.vote);
+    if (seen_.first == 0) seen_.first = 1;
+    const bool new_term = before.role == WT_LEADER && seen_.term != before.term;
+    leaves_its_term_ =
+        (leaves_its_term_ || new_term) && seen_.role == WT_LEADER && !syncing_.empty();
+    if (leaves_its_term_) seen_.role = WT_FOLLOWER;
+    const uint64_t learners = learners_;
+    if (can_.learners && !is_locked(*library_, server_)) {
+        const InsideServer scope = inside("wavetank_learners");
+        learners_ = ask_adapter(library_->learners, server_);
+    }
+    if (before.voters != seen_.voters || learners != learners_) look_at_members();
+    const bool is_behind = library_->is_behind(server_);
+    for (; !is_behind && !answered_changes_.empty(); answered_changes_.pop_back()) {
+        world_.member_history().on_answer(answered_changes_.back());
+    }
+    show(before, is_behind);
+    // The thread that copies the state for the adapter may be the one that is held up.
+    if (!held_.empty() || library_->is_held_up(server_) || is_locked(*library_, server_)) hide();
+}
+
+// The server waits for its disk, but has sent a message before. If this was an acknowledgement, a
+// leader may count the entries now.
+void LibraryServer::look_at_log() {
+    const wt_state before = seen_;
+    wt_state now{};
+    {
+        const InsideServer scope = inside("wavetank_look");
+        ask_adapter(library_->look, server_, &now);
+    }
+    if (now.role == WT_NOT_KNOWN_YET) return;
+    seen_.first = std::max<uint64_t>(now.first, 1);
+    seen_.last = now.last;
+    show(before, /*is_behind=*/true);
+}
+
+void LibraryServer::show(const wt_state& before, bool is_behind) {
+    if (world_.tracing()) {
+        std::string changes = changes_between(before, seen_);
+        if (!changes.empty()) trace(TraceKind::Wake, std::move(changes));
+    }
+    const bool new_term = seen_.term != before.term;
+    // Without a term it is only a guess.
+    const bool wins =
+        seen_.role == WT_LEADER && seen_.term > 0 && (before.role != WT_LEADER || new_term);
+    // It may sync later what it wrote in an earlier event, and tell nobody before that.
+    const bool delays_sync = unsynced_bytes_ > 0 && !new_term && seen_.vote == before.vote;
+    LibraryStep step{.server = ServerId(host_.id),
+                     .role = facts().role,
+                     .current_term = Term(seen_.term),
+                     .vote = ServerId(seen_.vote),
+                     .wins = wins,
+                     .syncs = !syncing_.empty(),
+                     .speaks = has_sent_,
+                     .is_known = has_sent_ && syncing_.empty() && !delays_sync,
+                     .first_index = LogIndex(seen_.first),
+                     .last_index = LogIndex(seen_.last),
+                     .commit_index = LogIndex(seen_.commit),
+                     .last_applied = LogIndex(seen_.applied),
+                     .voters = members_.voters(),
+                     .voters_index = LogIndex(seen_.voters_index),
+                     .only_applied = can_.shows_only_applied,
+                     .loaded = loaded_,
+                     .has_written = std::exchange(has_written_, false),
+                     .disk_has_failed = disk_has_failed_,
+                     .has_received = has_received_,
+                     .is_behind = is_behind};
+    if (library_->claims_durability != nullptr) {
+        step.speaks = true;
+        step.is_known =
+            library_->claims_durability(server_) && syncing_.empty() && unsynced_bytes_ == 0;
+    }
+    if (is_locked(*library_, server_)) {
+        // The next step that shows the log makes up for this one.
+        has_written_ = step.has_written || seen_.last != before.last;
+    } else if (can_.shows_log) {
+        step.entry_bytes = &entry_bytes_;
+        step.entry = [this](LogIndex index) { return entry_at(index); };
+        if (can_.replaces_leaders && (step.has_written || seen_.last != before.last))
+            last_term_ = seen_.last < seen_.first ? Term() : entry_at(step.last_index).term;
+    }
+    if (world_.member_history().has_open_changes())
+        step.halves = world_.member_history().halves_of(step.voters);
+    note_rare_states(before);
+    if (wins || (seen_.role == WT_LEADER && before.role != WT_LEADER)) {
+        cluster_->transfers.on_win(step.server, step.current_term);
+        count_transfers();
+    }
+    world_.on_library_step(step);
+}
+
+LibraryEntry LibraryServer::entry_at(LogIndex index) {
+    const InsideServer scope = inside("wavetank_entry");
+    wt_entry entry{};
+    ask_adapter(library_->entry, server_, index.value(), &entry);
+    entry_bytes_ = {static_cast<const char*>(entry.data.data), entry.data.size};
+    return {Term(entry.term), hash_bytes(entry_bytes_)};
+}
+
+// Faults can be aimed at these (sim/fault/nemesis_ambush.cc). A start is none of them.
+void LibraryServer::note_rare_states(const wt_state& before) {
+    const auto note_if = [&](bool happens, const char* state) {
+        if (happens) world_.pair_coverage().on_state(node_.position(), state, world_.now());
+    };
+    if (before.term == 0) return;
+    note_if(seen_.vote != 0 && seen_.vote != host_.id &&
+                (seen_.vote != before.vote || seen_.term != before.term),
+            "a library votes for another server");
+    note_if(seen_.role == WT_CANDIDATE && seen_.term != before.term, "a library campaigns");
+    note_if(seen_.voters != before.voters, "a library changes its voters");
+    note_if(can_.shows_log && seen_.first > before.first && seen_.first <= seen_.last,
+            "a library compacts its log");
+    note_if(seen_.last < before.last, "a library shortens its log");
+}
+
+void LibraryServer::look_at_members() {
+    Configuration::Members members = first_members_.members();
+    if (seen_.voters != 0) members.voters = servers_in(seen_.voters);
+    // In the middle of a change, a server may be shown as both.
+    if (seen_.voters != 0) members.learners = servers_in(learners_ & ~seen_.voters);
+    const auto is_unknown = [this](ServerId id) { return id.value() > world_.servers(); };
+    if (std::ranges::any_of(members.learners, is_unknown))
+        broken("shows a learner that is no server of the scenario");
+    members_ = Configuration(std::move(members));
+    world_.on_library_members();
+}
+
+Role LibraryServer::role_of(const wt_state& state) {
+    constexpr Role kRoles[] = {Role::Follower, Role::Candidate, Role::Leader};
+    return kRoles[state.role];
+}
+
+ServerFacts LibraryServer::facts() const {
+    return {.role = role_of(seen_),
+            .term = Term(seen_.term),
+            .commit = LogIndex(seen_.commit),
+            .applied = std::max(applied_, LogIndex(seen_.applied)),
+            .base = LogIndex(seen_.first == 0 ? 0 : seen_.first - 1),
+            .last = LogIndex(seen_.last),
+            .members = members_,
+            .members_index = LogIndex(seen_.voters_index)};
+}
+
+}  // namespace wavetank

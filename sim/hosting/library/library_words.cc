@@ -1,0 +1,160 @@
+// What people read about the server of a library. It says only what the library has shown.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "core/base/text.h"
+#include "sim/hosting/library/library_server.h"
+#include "sim/hosting/library/stuck_mark.h"
+#include "sim/hosting/loader/system_call_trap.h"
+#include "sim/world/world.h"
+
+namespace wavetank {
+
+std::string LibraryServer::describe() const {
+    if (lost_) return "  down, because its disk is lost\n";
+    if (!running()) return "  down\n";
+    const char* paused = node_.paused() ? " (paused)" : "";
+    std::string threads = library_->threads_of(server_);
+    if (library_->deadlock != nullptr && !has_ended_ && !library_->has_threads()) {
+        std::array<char, 8192> text{};
+        {
+            const AdapterCall asked("wavetank_deadlock");
+            const SystemCallTrap trap(library_->is_sealed());
+            [&]() noexcept { library_->deadlock(server_, text.data(), text.size() - 1); }();
+        }
+        for (const std::string_view line : lines_of(text[0] == '\n' ? &text[1] : "")) {
+            threads += fmt::format("  {}\n", line);
+        }
+    }
+    if (!library_->has_started(server_))
+        return fmt::format("  has not returned from wavetank_create{}\n{}", paused, threads);
+    const ServerFacts now = facts();
+    if (!can_.shows_state && !now.term) return fmt::format("  runs{}\n{}", paused, threads);
+    const std::string log =
+        can_.shows_only_applied
+            ? fmt::format("has applied up to {}", now.applied.value())
+            : fmt::format("members: {}\n  log: up to {}, committed {}, applied {}",
+                          now.members.to_string(), now.last.value(), now.commit.value(),
+                          now.applied.value());
+    return fmt::format("  {}{} in term {}\n  {}\n{}", name_of(now.role), paused, now.term.value(),
+                       log, threads);
+}
+
+// Random numbers that the library draws meanwhile must not change the run.
+std::string LibraryServer::text_from(const char* function,
+                                     const std::function<void(char*, std::size_t)>& ask) {
+    std::array<char, 2048> text{};
+    const uint64_t draws = draws_;
+    const InsideServer scope = inside(function);
+    // An exception ends the process while `scope` exists.
+    [&]() noexcept { ask(text.data(), text.size() - 1); }();
+    draws_ = draws;
+    return text.data();
+}
+
+std::string LibraryServer::deadlock() {
+    if (has_ended_) return "";
+    std::string text;
+    if (library_->deadlock != nullptr && library_->has_started(server_)) {
+        text = text_from("wavetank_deadlock", [&](char* to, std::size_t size) {
+            library_->deadlock(server_, to, size);
+        });
+    }
+    if (!text.empty() && text.front() != '\n') return text;
+    const std::string stuck = library_->stuck_threads_of(server_);
+    std::string marked;
+    for (const std::string_view line : lines_of(stuck)) {
+        if (!line.empty()) marked += fmt::format("\n{}{}", kStuckMark, line);
+    }
+    return marked + text;
+}
+
+std::string LibraryServer::most_frequent_message() {
+    if (has_ended_ || !library_->has_started(server_)) return "";
+    std::map<std::string, int> kinds;
+    int most = 0;
+    std::string found;
+    for (const std::string& bytes : last_sent_) {
+        const std::string words = description_of(bytes);
+        const int count = ++kinds[words.substr(0, words.find_first_of("{( "))];
+        if (count >= most) found = words;
+        most = std::max(most, count);
+    }
+    std::ranges::replace(found, '\n', ' ');
+    return printable(found);
+}
+
+std::string LibraryServer::description_of(std::string_view message) {
+    const auto of_adapter = [this](std::string_view bytes) {
+        if (library_->describe == nullptr || !library_->has_started(server_)) return std::string();
+        return text_from("wavetank_describe", [&](char* text, std::size_t size) {
+            library_->describe(server_, {bytes.data(), bytes.size()}, text, size);
+        });
+    };
+    // The adapter of a kit describes only its own messages.
+    const auto of_data = [&](std::string_view data) {
+        return linux_.is_of_kit() ? "" : of_adapter(data);
+    };
+    const auto [is_tcp, own] = LibraryMessage::of(message);
+    return is_tcp ? words_of_tcp(own, of_data) : of_adapter(own);
+}
+
+std::string LibraryServer::words_of_message(const std::string& bytes) {
+    constexpr std::size_t kLengthMax = 320;
+    if (!world_.tracing()) return "";
+    std::string words = description_of(bytes);
+    if (words.size() > kLengthMax) words.replace(kLengthMax, std::string::npos, "...");
+    std::ranges::replace(words, '\n', ' ');
+    return printable(words);
+}
+
+// For example "writes to 'log', the renaming of 'new' to 'vote'". A server that stops again in its
+// start still suffers from the earlier loss, so that is named, too.
+void LibraryServer::tell_losses(std::vector<std::string> losses) {
+    constexpr std::size_t kNamedMax = 4;
+    if (!world_.tracing()) return;
+    for (std::string& loss : losses) {
+        if (std::ranges::count(losses_, loss) == 0) losses_.push_back(std::move(loss));
+    }
+    std::vector<std::string> parts = losses_;
+    if (parts.empty()) return;
+    if (parts.size() > kNamedMax + 1) {
+        parts.resize(kNamedMax);
+        parts.push_back(fmt::format("{} more changes", losses_.size() - kNamedMax));
+    }
+    const std::string words = fmt::format("{}", fmt::join(parts, ", "));
+    World::TraceLine line{TraceKind::Wake, node_.id(), {}};
+    line.topic = TraceTopic::CrashLoss;
+    world_.trace(std::move(line), "its crash loses " + words);
+    if (world_.observer() != nullptr) world_.observer()->on_library_loss(node_.id(), words);
+}
+
+void LibraryServer::trace(TraceKind kind, std::string words) {
+    world_.trace({kind, node_.id(), {}}, std::move(words));
+}
+
+std::string LibraryServer::changes_between(const wt_state& before, const wt_state& now) const {
+    std::vector<std::string> changes;
+    const auto compare = [&](const char* what, uint64_t wt_state::*field) {
+        if (before.*field == now.*field) return;
+        changes.push_back(fmt::format("{} {} -> {}", what, before.*field, now.*field));
+    };
+    compare("term", &wt_state::term);
+    if (before.role != now.role && now.term > 0) {
+        changes.push_back(fmt::format("becomes {}", name_of(role_of(now))));
+    }
+    if (now.vote != 0 && (before.vote != now.vote || before.term != now.term)) {
+        changes.push_back(fmt::format("votes for {}", now.vote));
+    }
+    if (!can_.shows_only_applied) {
+        compare("last index", &wt_state::last);
+        compare("commit", &wt_state::commit);
+    }
+    compare("applied", &wt_state::applied);
+    return fmt::format("{}", fmt::join(changes, ", "));
+}
+
+}  // namespace wavetank

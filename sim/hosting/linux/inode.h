@@ -1,0 +1,67 @@
+// A file, folder or device of a simulated server, apart from its names.
+#pragma once
+
+#include <sys/stat.h>
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sim/disk/sim_file.h"
+#include "sim/hosting/linux/event_files.h"
+
+namespace wavetank {
+
+struct Inode;
+using InodeRef = std::shared_ptr<Inode>;
+
+struct Inode : std::enable_shared_from_this<Inode> {
+    uint64_t number = 0;
+    mode_t mode = 0;  // with its type
+    Instant changed_at;
+    uint32_t links = 0;
+    bool is_in_memory = false;  // as in tmpfs: it never fails, and a crash removes it
+    Device device = Device::None;
+    bool is_folder() const { return S_ISDIR(mode); }
+    bool is_link() const { return S_ISLNK(mode); }
+    // Where a folder's other entries come from, or a file's text (machine_files.cc).
+    enum class Source : uint8_t { Server, RealMachine, Kernel };
+    Source source = Source::Server;
+
+    // Of a symbolic link.
+    std::string target;
+    int descriptor = -1;  // in /proc/self/fd, it leads to this open file whatever its name is
+
+    // Of a folder.
+    std::map<std::string, InodeRef, std::less<>> entries;
+    std::map<std::string, InodeRef, std::less<>> durable_entries;
+    Inode* parent = nullptr;  // null once it is removed; the root is its own
+    std::string name;
+    bool is_within(const Inode& outer) const {
+        return this == &outer || (parent != nullptr && parent != this && parent->is_within(outer));
+    }
+
+    // Of a file.
+    SimDisk::File data;
+    bool awaits_name = false;     // O_TMPFILE
+    uint64_t unsynced_bytes = 0;  // in `data.changes`
+    bool is_stale = false;        // it shows bytes that no sync will store
+    // Where the data of each sync begins that is still in the file.
+    std::set<uint64_t> synced_from;
+    // While it is mapped into memory: a real file with the same bytes, which the mappings share.
+    int mirror = -1;
+    bool mirror_may_differ = false;  // it was mapped for writing
+
+    struct Lock {
+        const OpenFile* owner;
+        bool is_flock;  // otherwise of fcntl; the two kinds ignore each other
+        bool is_exclusive;
+        int64_t begin;
+        int64_t end;
+    };
+    std::vector<Lock> locks;
+};
+
+}  // namespace wavetank

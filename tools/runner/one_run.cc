@@ -1,0 +1,244 @@
+// If a run differs when repeated, this is a failure, whatever its verdict: no seed could be
+// reproduced.
+#include "tools/runner/one_run.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+
+#include "core/base/sometimes.h"
+#include "core/base/text.h"
+#include "reports/causes.h"
+#include "reports/narration.h"
+#include "reports/stored/event_digests.h"
+#include "reports/stored/record_format.h"
+#include "sim/explain/story.h"
+#include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
+#include "tools/runner/new_process.h"
+
+namespace wavetank {
+namespace {
+
+// Passes the narration on with the number of its event.
+class NumberedNarrator : public TraceSink {
+ public:
+    NumberedNarrator(TraceFilter filter, NarrationSink sink, std::size_t width)
+        : narrator_(
+              std::move(filter),
+              [this, sink = std::move(sink)](const std::string& text) { sink(event_, text); },
+              width) {}
+    void on_event(const TraceEvent& event) override {
+        event_ = event.number;
+        narrator_.on_event(event);
+    }
+
+ private:
+    uint64_t event_ = 0;
+    Narrator narrator_;
+};
+
+// Passes on all that happens from one event on. An input that has waited counts when it is handled.
+class LineTeller : public TraceSink {
+ public:
+    LineTeller(uint64_t from, const uint64_t* finished, LineSink sink)
+        : from_(from), finished_(finished), sink_(std::move(sink)) {}
+    void on_event(const TraceEvent& event) override {
+        if (event.number >= from_) sink_({event, false});
+    }
+    void on_input(const TraceEvent& input) override {
+        if (*finished_ + 1 >= from_) sink_({input, true});
+    }
+
+ private:
+    const uint64_t from_;
+    const uint64_t* const finished_;
+    const LineSink sink_;
+};
+
+// The run up to `stop`, as the parent of a worker can watch it.
+StoppedRun run_watched(const OneRun& run, RunOptions options, const StopAt& stop) {
+    reset_sometimes();
+    if (stop.progress == nullptr) return run.engine.run(run.setup, run.seed, options, stop);
+    options.events = &stop.progress->events;
+    stop.progress->stage = RunStage::Events;
+    StoppedRun stopped = run.engine.run(run.setup, run.seed, options, stop);
+    stop.progress->stage = RunStage::Reports;
+    return stopped;
+}
+
+// `partial`: the record of the run that was stopped. Another machine stops it elsewhere, so there
+// is no digest.
+void add_time_out(const Setup& setup, const RunRecord& partial, std::string_view which,
+                  const StoppedRun& stopped, RunRecord* record) {
+    std::string message = fmt::format(
+        "the real time was over while events still advanced: {} reached {} (event {}), and its "
+        "duration is {}; {}",
+        which, rounded(partial.ended - Instant()), partial.events, to_string(setup.duration),
+        stopped.awaited.empty()
+            ? "give a larger --timeout"
+            : "unless a larger --timeout helps, the recovery waits for ever, and would end with: " +
+                  stopped.awaited);
+    // Heartbeats and a few messages for each operation explain a usual run.
+    const auto beats =
+        static_cast<uint64_t>(partial.ended.nanos / setup.options.heartbeat_interval.nanos);
+    const uint64_t causes = beats + partial.operations_ok + partial.operations_info + 1;
+    if (partial.messages_sent / causes > uint64_t{10} * setup.servers) {
+        message += ". But first look for a message that is repeated without a pause: " +
+                   stopped.busiest_link;
+    }
+    record->findings.insert(record->findings.begin(),
+                            limit_finding(RunEnd::Timeout, std::move(message)));
+    record->digest = 0;
+}
+
+std::string event_in_words(const OneRun& run, uint64_t event) {
+    std::string words;
+    Narrator narrator({.events = {event, event}}, [&](const std::string& line) { words += line; });
+    run.engine.run(run.setup, run.seed, {.trace = &narrator}, {.event = event, .describe = {}});
+    return words_of_event(event, std::move(words));
+}
+
+Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord& second,
+                     std::optional<uint64_t> event) {
+    Finding finding{.oracle = std::string(kDeterminismRule)};
+    finding.message = fmt::format("two runs of seed {} differ: digests {} and {}, {} and {} events",
+                                  run.seed, digest_text(first.digest), digest_text(second.digest),
+                                  first.events, second.events);
+    if (run.setup.system.is_executable()) {
+        finding.message += "; does the server execute rdrand, or list a real folder that changes?";
+    } else if (!run.setup.system.empty()) {
+        finding.message +=
+            "; does the library use addresses, memory that it has not set, real threads, files, "
+            "or globals that outlive a run, as those of Go do?";
+    } else if (runs_application(run.setup)) {
+        finding.message += "; the application is not deterministic";
+    }
+    if (!event) {
+        finding.message += "; no event differs, so the records do (what was counted or found)";
+        return finding;
+    }
+    finding.event = *event;
+    // The run is repeated twice to describe the event. Another event may differ then.
+    finding.message +=
+        fmt::format("; the first event that differs is {}\nonce:  {}\nagain: {}", *event,
+                    event_in_words(run, *event), event_in_words(run, *event));
+    return finding;
+}
+
+// Goroutines are held up at locks, also at that of a cache which only the first run of a process
+// fills. So a correct library may have one run that differs from all later ones.
+bool only_first_run_differs(const OneRun& run, const StopAt& stop, const RunRecord& second) {
+    return run.setup.hold_ups &&
+           encode_record(run_watched(run, {}, stop).record) == encode_record(second);
+}
+
+// Repeats the run and compares it with the first one.
+void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& record,
+                         const std::vector<uint64_t>& digests,
+                         std::optional<Duration> time_of_new_process) {
+    std::vector<uint64_t> again;
+    const StoppedRun second = run_watched(run, {.event_digests = &again}, stop);
+    if (second.out_of_time) {
+        if (record.verdict() == Verdict::Fail) return;
+        return add_time_out(run.setup, second.record, "the repetition of the run", second, &record);
+    }
+    const std::optional<uint64_t> event = first_different_event(digests, again);
+    std::optional<Finding> finding;
+    if (event || encode_record(record) != encode_record(second.record)) {
+        finding = not_the_same(run, record, second.record, event);
+        if (only_first_run_differs(run, stop, second.record)) {
+            finding->kind = Finding::Kind::Doubt;
+            finding->message =
+                "the first run of this seed differs from the next two, which agree; a goroutine "
+                "may have been held up while it filled a cache that outlives a run. Fill it in "
+                "init()";
+        }
+    } else if (time_of_new_process) {
+        finding = compare_with_new_process(run, stop.event, digests, *time_of_new_process);
+    }
+    if (!finding || (finding->verdict() != Verdict::Fail && record.verdict() == Verdict::Fail))
+        return;
+    record.findings.insert(record.findings.begin(), *std::move(finding));
+}
+
+// For a run that has come to its end, and has not passed.
+void explain_and_write(const OneRun& run, const OneRunOptions& options, MadeRun* made) {
+    const auto keep = [made](std::optional<std::string> problem) {
+        if (problem) made->problems.push_back(*std::move(problem));
+    };
+    if (!options.event_digests_file.empty()) {
+        std::error_code
+            error;  // if the folder cannot be created, writing the file reports an error
+        std::filesystem::create_directories(
+            std::filesystem::path(options.event_digests_file).parent_path(), error);
+        keep(write_event_digests(options.event_digests_file,
+                                 {.seed = run.seed, .digests = made->event_digests}));
+    }
+    if (options.tells_story) add_story(run, &made->record);
+    if (options.write_page) keep(options.write_page(run, made->record));
+}
+
+}  // namespace
+
+MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListener& listener,
+                 bool twice) {
+    MadeRun made;
+    NumberedNarrator narrator(options.narrate.value_or(TraceFilter()), listener.narrated,
+                              options.narration_width);
+    Outline outline;
+    std::optional<LineTeller> teller;
+    TraceSink* sink = nullptr;
+    if (options.narrate) {
+        sink = &narrator;
+    } else if (options.outlines) {
+        sink = &outline;
+    } else if (options.tells_from != UINT64_MAX && listener.progress != nullptr) {
+        sink = &teller.emplace(options.tells_from, &listener.progress->events, listener.told);
+    }
+    // An application that is not deterministic must be told so: its failure would not repeat.
+    const bool repeats_failure = options.tells_story && runs_application(run.setup);
+    const bool keeps_digests = options.keeps_event_digests || !options.event_digests_file.empty() ||
+                               twice || repeats_failure;
+    const StopAt stop{
+        .event = options.last_event, .describe = options.describe, .progress = listener.progress};
+    StoppedRun first = run_watched(run,
+                                   {.trace = sink,
+                                    .event_digests = keeps_digests ? &made.event_digests : nullptr,
+                                    .on_finding = listener.found,
+                                    .figures = options.takes_figures ? &made.figures : nullptr,
+                                    .judges_history_so_far = options.judges_history_so_far},
+                                   stop);
+    if (sink == &outline)
+        listener.narrated(first.record.events, outline.text(options.narration_width));
+    made.record = std::move(first.record);
+    made.states = std::move(first.states);
+    if (first.out_of_time) {
+        add_time_out(run.setup, made.record, "the run", first, &made.record);
+    } else if (options.judges_history_so_far) {
+        return made;
+    } else if (twice || (repeats_failure && made.record.verdict() == Verdict::Fail)) {
+        compare_with_second(run, stop, made.record, made.event_digests,
+                            options.time_of_new_process);
+    }
+    if (made.record.verdict() != Verdict::Pass && has_digest(made.record)) {
+        if (listener.judged) listener.judged(made.record);
+        explain_and_write(run, options, &made);
+    }
+    if (!options.keeps_event_digests) made.event_digests.clear();
+    return made;
+}
+
+void add_story(const OneRun& run, RunRecord* record) {
+    const Finding* finding = main_finding(*record);
+    if (finding == nullptr || finding->verdict() != Verdict::Fail) return;
+    record->story = run.engine.story(run.setup, run.seed, *finding);
+}
+
+std::string words_of_event(uint64_t event, std::string narration) {
+    if (narration.empty()) return fmt::format("event {} does not exist or has no words", event);
+    narration.pop_back();
+    return narration;
+}
+
+}  // namespace wavetank
