@@ -28,6 +28,8 @@ constexpr uint64_t kSampledSeeds = 16;
 // A page or a story takes the time of at most this many runs.
 constexpr int64_t kRunsOfOtherWork = 5;
 constexpr std::chrono::seconds kLongRun(2);
+// A new worker costs as much as several runs, and a search often ends with one of its first seeds.
+constexpr Duration kFirstWorksAlone = milliseconds(50);
 constexpr std::size_t kDeadRunsMax = 256;  // that are held back
 
 worker::RunNote note_of(const ToldLine& told) {
@@ -263,6 +265,7 @@ std::optional<Error> Runner::run_in_pool(const RunBatch& batch) {
     PoolOptions options = pool_options();
     options.timeout = std::min(options.timeout, batch.timeout.value_or(options.timeout));
     options.time_for_all = batch.time_for_all;
+    if (!std::exchange(has_had_pool_, true)) options.first_works_alone = kFirstWorksAlone;
     const auto run = [&](const RunTask& task, const LiveReport& report) {
         const RunJob job = batch.job(task);
         return make_in_worker({engine(), job.setup, task.seed}, job.options, report);

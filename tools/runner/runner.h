@@ -130,6 +130,7 @@ class Runner {
     std::set<std::string> libraries_;
     RunnerOptions options_;
     int signal_ = 0;
+    bool has_had_pool_ = false;
 };
 
 // The options that give this library or executable, each with its value.

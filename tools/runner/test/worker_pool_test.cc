@@ -136,6 +136,34 @@ TEST(WorkerPool, ManyRunsSucceedAndNothingIsLeftOpen) {
     EXPECT_EQ(open_descriptors(), open_before);
 }
 
+RunRecord with_process(const RunTask& task) {
+    RunRecord record = passed(task);
+    record.events = static_cast<uint64_t>(::getpid());
+    return record;
+}
+
+TEST(WorkerPool, AShortJobNeedsOneWorker) {
+    const PoolRun run =
+        run_seeds(20, {.workers = 3, .first_works_alone = seconds(3600)}, with_process);
+    ASSERT_EQ(run.results.size(), 20U);
+    for (const auto& [seed, result] : run.results)
+        EXPECT_EQ(result.record.events, run.results.at(1).record.events) << seed;
+}
+
+TEST(WorkerPool, OtherWorkersStartWhileTheFirstRunLasts) {
+    int ends[2];
+    ASSERT_EQ(::pipe(ends), 0);
+    const PoolOptions options{
+        .workers = 2, .tick = seconds(3600), .first_works_alone = milliseconds(20)};
+    const PoolRun run = run_seeds(2, options, [&](const RunTask& task) {
+        char byte = 0;
+        CHECK((task.seed == 1 ? ::read(ends[0], &byte, 1) : ::write(ends[1], &byte, 1)) == 1);
+        return passed(task);
+    });
+    for (const int end : ends) ::close(end);
+    expect_others_passed(run, 2, 0);
+}
+
 TEST(WorkerPool, NoRunsAtAll) {
     EXPECT_TRUE(run_seeds(0, {.workers = 2}, passed).results.empty());
 }

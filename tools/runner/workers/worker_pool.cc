@@ -153,6 +153,7 @@ class Pool {
     std::vector<Repetition> again_;   // each waits for a new worker
     bool may_skip_forks_ = options_.runs_leave_state;  // until a run has died of that
     bool exhausted_ = false;
+    bool is_alone_ = false;  // see PoolOptions::first_works_alone
     const Clock::time_point started_ = Clock::now();
     Clock::time_point ticked_ = started_;
 };
@@ -160,6 +161,7 @@ class Pool {
 // Gives a task to every idle worker, and starts missing workers, while there are tasks. An error if
 // there is no worker left.
 std::optional<Error> Pool::assign_tasks() {
+    is_alone_ = since(started_) < options_.first_works_alone;
     for (; !again_.empty(); again_.pop_back()) {
         if (std::optional<Error> error = add_worker()) return error;
         assign(workers_.back(), again_.back().task);
@@ -168,7 +170,8 @@ std::optional<Error> Pool::assign_tasks() {
     while (true) {
         const auto idle = std::find_if(workers_.begin(), workers_.end(),
                                        [](const Worker& worker) { return !worker.task; });
-        if (idle == workers_.end() && workers_.size() >= options_.workers) return std::nullopt;
+        if (idle == workers_.end() && workers_.size() >= (is_alone_ ? 1 : options_.workers))
+            return std::nullopt;
         if (!waiting_ && !exhausted_) waiting_ = hooks_.next();
         if (!waiting_) {
             exhausted_ = true;
@@ -212,6 +215,7 @@ void Pool::assign(Worker& worker, const RunTask& task) {
 
 Duration Pool::until_next_deadline() const {
     Duration shortest = options_.tick;
+    if (is_alone_) shortest = std::min(shortest, options_.first_works_alone - since(started_));
     if (options_.time_for_all) {
         shortest = std::min(shortest, *options_.time_for_all - since(started_));
     }

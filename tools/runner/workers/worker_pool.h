@@ -37,6 +37,7 @@ struct PoolOptions {
     // a run that dies or fails after other runs is made again in a new worker, and only that
     // counts; its result tells of the first.
     bool runs_leave_state = false;
+    Duration first_works_alone = {};  // the other workers start after this real time
 };
 
 struct TaskResult {
