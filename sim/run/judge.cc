@@ -220,7 +220,8 @@ void Judge::judge_service() {
     if (restored_) return;
     const auto complaint = service_.complaint(world_->now());
     if (!complaint) return;
-    if (world_->now() < slow_work_.explains_until(service_.limit()))
+    if (world_->now() < slow_work_.explains_until(service_.limit()) ||
+        may_hide_transfer(setup_, *world_, *history_))
         return service_.excuse(world_->now(), kSlownessExplainsIt);
     if (!a_leader_is_possible(*world_)) return service_.excuse(world_->now(), kNoLeaderIsPossible);
     const std::vector<Operation>& all = history_->operations();

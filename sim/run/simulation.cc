@@ -99,7 +99,11 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
                  setup.beyond_limit,
                  &nemesis_,
                  stuck_time(setup),
-                 [this] { return slow_work_.explains_until(stuck_time(setup_)); }},
+                 [this] {
+                     return may_hide_transfer(setup_, world_, clients_.history())
+                                ? Instant::never()
+                                : slow_work_.explains_until(stuck_time(setup_));
+                 }},
                 setup.timeline),
       storm_watch_(world_.network(), storm_cluster_of(setup_)) {
     findings_.tell(options.on_finding);

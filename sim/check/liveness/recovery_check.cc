@@ -67,7 +67,7 @@ void RecoveryCheck::poll() {
         loops_.stop_delaying();
         entered_ = world_.now();
     }
-    if (has_failed()) return parts_.on_end(with_what_repeats(stall()));
+    if (has_failed()) return parts_.on_end(failure());
     if (loops_.outgrows_delay() && !loops_.words().empty()) {
         Stall found = with_what_repeats(stall());
         found.is_in_loop = !is_known(stall());
@@ -96,6 +96,15 @@ bool RecoveryCheck::has_failed() {
     if (std::exchange(is_late_, true)) return false;
     if (late_.empty()) late_ = stall().what;
     return is_known(stall());
+}
+
+RecoveryCheck::Stall RecoveryCheck::failure() const {
+    Stall found = with_what_repeats(stall());
+    found.is_slow =
+        !is_hard_ && !is_known(stall()) && may_hide_transfer(setup_, world_, clients_.history());
+    if (found.is_slow)
+        found.what += "; a large snapshot may be arriving; write liveness { stuck_after: \"10m\" }";
+    return found;
 }
 
 // When the present phase is late, if it has at least this time. Nothing extends a written limit.

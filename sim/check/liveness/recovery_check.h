@@ -102,6 +102,7 @@ class RecoveryCheck {
     const char* why_no_admin_requests() const;
     void write_if_needed();
     Stall stall() const;
+    Stall failure() const;  // after has_failed
     Stall with_what_repeats(Stall stall) const;
     bool is_known(const Stall& stall) const;
 

@@ -2,8 +2,10 @@
 #include "sim/check/liveness/slow_work.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "sim/check/liveness/recovery_time.h"
 #include "sim/world/members.h"
 
 namespace wavetank {
@@ -72,6 +74,19 @@ static uint64_t written_bytes(const History& history) {
         if (!each.command.read_only()) bytes += each.command.body.size() + kMessageHeadBytes;
     }
     return bytes;
+}
+
+bool may_hide_transfer(const Setup& setup, const World& world, const History& history) {
+    constexpr uint64_t kSmallPieceBytes = 1024;
+    const Capabilities& can = world.node(0).capabilities();
+    if (can.shows_core || setup.liveness.stuck_after) return false;
+    std::set<LogIndex> applied;
+    for (uint32_t i = 0; i < world.servers(); ++i) {
+        if (world.node(i).running()) applied.insert(world.node(i).facts().applied);
+    }
+    const auto pieces = static_cast<int64_t>(written_bytes(history) / kSmallPieceBytes);
+    return (applied.size() > 1 || !can.shows_indexes) && pieces > 0 &&
+           slowest_round_trip(setup).unloaded() > stuck_time(setup) / pieces;
 }
 
 bool data_explains(const StormWatch::Alarm& alarm, const World& world, const History& history) {

@@ -15,6 +15,7 @@
 
 #include "sim/network/storm_watch.h"
 #include "sim/record/history.h"
+#include "sim/setup/setup.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -61,5 +62,10 @@ class SlowWork {
 // True if the time stands still, but the servers have so many pieces of data that copying them can
 // take these events. Then a loop cannot be told from work that ends.
 bool data_explains(const StormWatch::Alarm& alarm, const World& world, const History& history);
+
+// Another Raft shows no progress while a snapshot arrives. True if one of its servers is behind,
+// and so much was written that a snapshot in small pieces can take longer than the default
+// stuck_time.
+bool may_hide_transfer(const Setup& setup, const World& world, const History& history);
 
 }  // namespace wavetank

@@ -114,6 +114,12 @@ deadlines() {
     gives 1 slow "$calm liveness { leader_within: '5s' }"
     gives 1 never "$calm" && says 'no leader 5s after'
     gives 1 never "$calm step { when { leader_exists: true } }" && says 'waited 1m for'
+    # Server 3 gets no entries with values. With large ones, that looks like the arrival of a snapshot.
+    student behind '' '' 'if (host->id == 3 && bytes.size > 400) return'
+    local far='duration: "4s" network { latency { constant: "20ms" } } clients { count: 1 mix { put: 1 } value_bytes:'
+    gives 1 behind "$far 500 }" && says 'did not become equal'
+    gives 2 behind "$far 60000 }" && says 'a large snapshot may be arriving'
+    gives 1 behind "$far 60000 } liveness { stuck_after: '1m' }"
     student good
     gives 2 good 'step { when { metric: TERM min: 1000 } }' && says 'give this step a bound with within'
     echo 'story: "x" duration: "0s" clients { think { constant: "1s" } } step { when { operations_ok: 400 } }' >a.textproto
