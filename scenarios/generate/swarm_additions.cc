@@ -38,6 +38,16 @@ void draw_damage(Draws& draws, Setup* setup) {
     }
 }
 
+// A message that comes again, or after the next election, costs one event, and meets the servers in
+// a state in which nobody has expected it.
+void draw_stray_messages(Draws& draws, Setup* setup) {
+    LinkQuality& network = setup->network;
+    const bool fits = network.reorder.never() && network.bytes_per_second == 0;
+    if (!fits || !draws.happens("added.stray_messages", 35)) return;
+    network.reorder = network.duplicate = draws.ratio("added.stray_messages.share", {20, 150});
+    network.reorder_delay = uniform({}, setup->options.election_timeout_max * 2);
+}
+
 // A deposed leader must collect several entries, and its successor must get one soon.
 void draw_returning_leaders(Draws& draws, Setup* setup) {
     NemesisSetup& nemesis = setup->nemesis.value();
@@ -127,6 +137,7 @@ void draw_additions(Draws& draws, SwarmTarget target, Setup* setup) {
     if (target == SwarmTarget::Library && draws.happens("added.interrupted_requests", 40))
         draw_interrupted_requests(draws, setup);
     if (has_files && !is_library) draw_damage(draws, setup);
+    if (!is_library) draw_stray_messages(draws, setup);
     if (setup->servers >= 2 && draws.happens("added.old_messages", 10))
         nemesis.old_messages = draw_weight(draws, "added.old_messages", nemesis);
     // Only among five servers can a leader lose entries that a follower has acknowledged.

@@ -242,7 +242,7 @@ void draw_interrupted_snapshots(Draws& draws, Setup* setup) {
     setup->workload.keys = std::max(setup->workload.keys, 6U);
     setup->workload.readers = 3;
     NemesisSetup nemesis;
-    nemesis.interval = exponential(milliseconds(draws.dense() ? 300 : 700));
+    nemesis.interval = exponential(milliseconds(draws.dense() ? 180 : 700));
     nemesis.duration = uniform(milliseconds(600), milliseconds(draws.dense() ? 900 : 1500));
     setup->duration = std::max(setup->duration, seconds(3));
     nemesis.pause = nemesis.one_way = 4;
