@@ -11,6 +11,7 @@ TITLES = {
     "costs": "Memory, and the cost of recording",
     "prediction": "Errors of the prediction",
     "simulator": "Speed of the simulator",
+    "release": "Speed of the search",
     "upstream": "Bugs of other Rafts caught",
     "bugs": 'Planted bugs caught',
 }

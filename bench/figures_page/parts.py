@@ -14,7 +14,7 @@ import sys
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from . import noise, results, sections
+from . import noise, release, results, searches, sections
 from .sections import Section
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -196,6 +196,18 @@ def bugs(run: Run) -> Section:
         origin("bugs", run))
 
 
+def last_release(run: Run) -> Section:
+    pinned = {file.parent.name: json.loads(file.read_text())
+              for file in ROOT.glob("tools/releases/*/release.json")}
+    version = max(pinned, key=lambda name: str(pinned[name]["date"]))
+    try:
+        measured = release.measure(version, pinned[version]["commit"], run.folder, run.quick,
+                                   run.rounds)
+    except (searches.WrongVerdict, subprocess.CalledProcessError) as error:
+        raise Failed(str(error)) from error
+    return sections.section([measured.text, origin("release", run)], measured.complete)
+
+
 class Part(NamedTuple):
     measure: Callable[[Run], Section]
     targets: Sequence[str] = ()  # besides wavetank
@@ -208,6 +220,7 @@ PARTS = {
     "costs": Part(costs, ["cluster_load"]),
     "prediction": Part(prediction),
     "simulator": Part(simulator, ["raft_fixture_bench"], ["bench/compare/packages"]),
+    "release": Part(last_release, packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "upstream": Part(upstream, packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "bugs": Part(bugs, packages=["tools/packages_for_tests"]),
 }
