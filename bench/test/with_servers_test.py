@@ -66,7 +66,7 @@ class Bench(unittest.TestCase):
                              "--format", "markdown", "--plot", "sizes.html")
         self.assertIn("| bytes | 1 server | 2 servers |", ended.stdout)
         self.assertRegex(ended.stdout, r"\n\| 8 \| [\d,.]+ \| [\d,.]+ \|\n")
-        self.assertIn("5 of 8 B, 2 in flight", (self.folder / "sizes.html").read_text())
+        self.assertIn("8 B, 5 messages, 2 in flight", (self.folder / "sizes.html").read_text())
         plans = [self.call(WAVETANK, "bench", "cluster", "--dry-run", "--time-limit", "5s", *words)
                  for words in (["--by-servers"], ["--plan", BENCH / "plans/tables.textproto"])]
         self.assertEqual(plans[0].stdout, plans[1].stdout)
@@ -155,8 +155,8 @@ class Bench(unittest.TestCase):
             self.assertEqual(self.show("csv").splitlines()[0],
                              COLUMNS_OF_B4C874CA + LATER_COLUMNS)
             self.assertIn(f"commit {release}", self.show("markdown"))
-            dots = ElementTree.fromstring(self.show("svg")).findall(".//{*}circle")
-            self.assertEqual(len(dots), 2)
+            words = ElementTree.fromstring(self.show("svg")).itertext()
+            self.assertIn(f"commit {release}", " ".join(filter(None, map(str.strip, words))))
             self.assertEqual(self.file.read_bytes(), stored.read_bytes())
 
     def test_cluster_load_puts_each_message_once(self):

@@ -1,38 +1,70 @@
-// What all scripts for gnuplot have in common. Lengths are in points (1/72 inch).
+// The plotter of all commands. It turns a description of a figure into a script for gnuplot, which
+// contains the data, so that an author can change it and draw it again.
 #pragma once
 
+#include <cstdint>
 #include <string>
+#include <vector>
 
 #include "core/base/result.h"
 
 namespace wavetank::gnuplot {
 
-inline constexpr int kWidth = 504;  // two columns of a paper
-inline constexpr int kKeyLineHeight = 13;
-inline constexpr int kNoteLineHeight = 8;
-inline constexpr std::size_t kNoteColumns = 150;
-
-inline constexpr const char* kAxesStyle =
-    "set border 3 lw 0.7\nset tics nomirror out scale 0.5\n"
-    "set grid lc rgb '#cccccc' lw 0.5\nset title offset 0,-0.7\nset errorbars 0.5\n"
-    "set pointintervalbox 0.001\n";
-
-// They differ by shape, dashes and brightness, so the lines are distinct in grey, too.
-struct Style {
-    const char* colour;
-    const char* dashes;
-    int point;
+// With the ends of its error bar, which has no length by default.
+struct Coordinate {
+    double value = 0;
+    double low = value;
+    double high = value;
 };
-const Style& style_of(std::size_t line);
-// For `with`.
-std::string line_style(std::size_t line);
 
-// In single quotes, in which gnuplot replaces nothing.
-std::string literal(const std::string& text);
-// The same for the label of a tick, which gnuplot takes for a format.
-std::string tick_label(const std::string& text);
+struct Point {
+    Coordinate x;
+    Coordinate y;
+    bool is_apart = false;  // a cross beside the line
+};
 
-// For `set terminal`. An error unless `file` ends in .svg, .pdf or .png.
-Result<std::string> terminal_for(const std::string& file, int height);
+enum class Scale : uint8_t {
+    Fitting,  // logarithmic if the values differ much; otherwise from zero
+    FromZero,
+    Percent,
+    Values,  // only for x: it spans the points, and has a mark at each if there is room
+    Names,   // only for x: the values are positions in `names`
+};
+
+struct Axis {
+    std::string label;
+    Scale scale = Scale::Fitting;
+    std::vector<std::string> names = {};
+    bool is_shared = false;  // one range for all axes of the section with this label
+};
+
+struct Line {
+    std::string name;
+    std::vector<Point> points;  // in the order in which they are connected
+};
+
+struct Panel {
+    std::string title;
+    Axis x;
+    Axis y;
+    std::vector<Line> lines = {};
+
+    // The points of the line with this name, which is added if it is missing.
+    std::vector<Point>& line(const std::string& name);
+};
+
+enum class Shape : uint8_t { Lines, LinesWithPoints, Bars };
+
+// Lines with the same name look the same in all panels, and a key above the panels names them.
+struct Section {
+    Shape shape = Shape::LinesWithPoints;
+    std::vector<Panel> panels = {};  // each has a point
+    int columns = 0;                 // zero: what fits the number of panels
+};
+
+// The sections are below each other, and the note is below all. The script draws `file`, which
+// must end in .svg, .pdf or .png. Requires that each section has a panel.
+Result<std::string> script(const std::vector<Section>& sections, const std::string& note,
+                           const std::string& file);
 
 }  // namespace wavetank::gnuplot

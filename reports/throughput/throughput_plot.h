@@ -15,7 +15,10 @@ namespace wavetank {
 // If each size has only one load, the throughput and the 99th percentile are drawn over the
 // payload.
 Result<std::string> throughput_plot(const ThroughputSession& session, const std::string& file);
-// A panel for each table, with the figures of grids_by_servers.
+// A section for each table, with the figures of grids_by_servers.
 Result<std::string> plot_by_servers(const ThroughputSession& session, const std::string& file);
+// Only messages/s: a panel for each table, over the first of payload, number of messages, servers,
+// concurrency and rate that varies in it.
+Result<std::string> plot_of_messages(const ThroughputSession& session, const std::string& file);
 
 }  // namespace wavetank

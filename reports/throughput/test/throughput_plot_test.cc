@@ -45,10 +45,8 @@ TEST(ThroughputPlot, LinesGoThroughTheLoadsAndBarsShowAllRepeats) {
         plot_of({sample_of("wavetank", 4, 64, 20'000), sample_of("wavetank", 4, 1, 1'000),
                  sample_of("wavetank", 200, 1, 900), repeat},
                 "a.pdf");
-    EXPECT_THAT(plot, HasSubstr("$line_0_0 << END\n"
-                                "1 1 1  0.8 0.8 0.8  1.5 1.5 1.5\n"
-                                "20 20 30  0.8 0.8 0.8  1.5 1.5 3\n"
-                                "END\n"));
+    EXPECT_THAT(plot,
+                HasSubstr("$line_1 << END\n1 1.5  1 1  1.5 1.5\n20 1.5  20 30  1.5 3\nEND\n"));
     EXPECT_THAT(plot, HasSubstr("title '4 B'"));
     EXPECT_THAT(plot, HasSubstr("title '200 B'"));
     EXPECT_THAT(plot, HasSubstr("The points of a line: 1, 64 messages in flight."));
@@ -60,7 +58,6 @@ TEST(ThroughputPlot, SystemsAreComparedInAPanelForEachSize) {
         plot_of({sample_of("wavetank", 4, 1, 9), sample_of("wavetank", 4, 8, 9),
                  sample_of("etcd", 4, 1, 9), sample_of("wavetank", 200, 1, 9)},
                 "a.svg");
-    EXPECT_THAT(plot, HasSubstr("layout 2,2 "));
     EXPECT_THAT(plot, HasSubstr("set title 'Median latency (ms), 4 B'"));
     EXPECT_THAT(plot, HasSubstr("set title '99th percentile of latency (ms), 200 B'"));
     EXPECT_THAT(plot, HasSubstr("title 'etcd'"));
@@ -73,7 +70,7 @@ TEST(ThroughputPlot, LinesLookTheSameInAllPanels) {
                                      "a.svg");
     EXPECT_THAT(plot, HasSubstr("keyentry with linespoints lc rgb '#0072b2' dt '-' pt 5 ps 0.6 lw "
                                 "1.4 title 'etcd'"));
-    EXPECT_THAT(plot, HasSubstr("$line_1_1 using 1:4 with linespoints lc rgb '#0072b2'"));
+    EXPECT_THAT(plot, HasSubstr("$line_2 using 1:2 with linespoints lc rgb '#0072b2'"));
 }
 
 TEST(ThroughputPlot, ATableOfPayloadsHasAPayloadAxis) {
@@ -82,9 +79,20 @@ TEST(ThroughputPlot, ATableOfPayloadsHasAPayloadAxis) {
                  sample_of("wavetank", 4, 64, 2'000)},
                 "a.svg");
     EXPECT_THAT(plot, HasSubstr("set xlabel 'Payload (B)'"));
-    EXPECT_THAT(plot, HasSubstr("0.5 3000 3000 3000\n4 2000 2000 2000\n640 1000 1000 1000\nEND"));
-    EXPECT_THAT(plot, HasSubstr("set xtics ('0' 0.5,'4' 4,'640' 640)"));
-    EXPECT_THAT(plot, HasSubstr("(p99, ms)"));
+    EXPECT_THAT(plot, HasSubstr("0 3000  0 0  3000 3000\n1 2000  1 1  2000 2000\n2 1000  2 2 "));
+    EXPECT_THAT(plot, HasSubstr("set xtics ('0' 0,'4' 1,'640' 2)"));
+    EXPECT_THAT(plot, HasSubstr("p99 latency, ms"));
+}
+
+TEST(ThroughputPlot, MessagesAreDrawnOverTheFirstSettingThatVaries) {
+    ThroughputSession session;
+    session.samples = {sample_of("wavetank", 4, 64, 900), sample_of("wavetank", 4, 1, 100),
+                       sample_of("etcd", 4, 1, 50)};
+    const std::string plot = plot_of_messages(session, "a.svg").value();
+    EXPECT_THAT(plot, HasSubstr("set xlabel 'In flight'"));
+    EXPECT_THAT(plot, HasSubstr("<< END\n0 100  0 0  100 100\n1 900  1 1  900 900\nEND"));
+    EXPECT_THAT(plot, HasSubstr("title 'etcd, 4 B, 3 servers'"));
+    EXPECT_FALSE(plot_of_messages({}, "a.svg").ok());
 }
 
 TEST(ThroughputPlot, TablesAreNotMerged) {
@@ -104,8 +112,8 @@ TEST(ThroughputPlot, LoadsThatAreTooMuchAreBesideTheLine) {
     samples[0].cell.rate = 1'000;
     samples[1].cell.rate = 4'000;
     const std::string plot = plot_of(samples, "a.svg");
-    EXPECT_THAT(plot, HasSubstr("$line_0_0 << END\n1 1 1  0.8 0.8 0.8  1.5 1.5 1.5\nEND\n"));
-    EXPECT_THAT(plot, HasSubstr("$slow_0_0 << END\n3 3 3  0.8 0.8 0.8  1.5 1.5 1.5\nEND\n"));
+    EXPECT_THAT(plot, HasSubstr("$line_1 << END\n1 0.8  1 1  0.8 0.8\nEND\n"));
+    EXPECT_THAT(plot, HasSubstr("$apart_1 << END\n3 0.8  3 3  0.8 0.8\nEND\n"));
     EXPECT_THAT(plot, HasSubstr("Crosses: the cluster was too slow"));
 }
 

@@ -4,10 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <pugixml.hpp>
-
 #include "reports/throughput/throughput_comparison.h"
-#include "reports/throughput/throughput_svg.h"
 #include "reports/throughput/throughput_table.h"
 
 namespace wavetank {
@@ -359,19 +356,6 @@ TEST(ThroughputTable, NumbersOfMessagesAreRowsWithTheirOwnReferences) {
     EXPECT_THAT(text, HasSubstr("| time limit after 1000 messages | 7.5 |\n"));
     EXPECT_THAT(throughput_csv(session), HasSubstr(",,2000,"));
     EXPECT_THAT(throughput_markdown(one_system()), Not(HasSubstr("0 messages")));
-}
-
-TEST(ThroughputSvg, HasALineForEachSystemAndADotForEachRow) {
-    pugi::xml_document picture;
-    ASSERT_TRUE(picture.load_string(throughput_svg(two_systems()).c_str()));
-    EXPECT_EQ(picture.select_nodes("//polyline").size(), 2u);
-    EXPECT_EQ(picture.select_nodes("//circle").size(), 4u);
-    EXPECT_TRUE(picture.select_node("//text[.='other, 64 in flight']"));
-    EXPECT_TRUE(picture.select_node("//text[.='payload, bytes']"));
-    ASSERT_TRUE(picture.load_string(throughput_svg(two_counts()).c_str()));
-    EXPECT_TRUE(picture.select_node("//text[.='messages']"));
-    EXPECT_TRUE(picture.select_node("//text[.='Payload size, 4 B, 3 servers']"));
-    EXPECT_THAT(throughput_svg({}), HasSubstr("nothing was measured"));
 }
 
 TEST(ThroughputTable, ATitleStaysText) {

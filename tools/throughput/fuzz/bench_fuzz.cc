@@ -12,7 +12,6 @@
 #include "core/base/text.h"
 #include "core/process/temporary_folder.h"
 #include "reports/throughput/throughput_plot.h"
-#include "reports/throughput/throughput_svg.h"
 #include "reports/throughput/throughput_table.h"
 #include "tools/throughput/plan.h"
 #include "tools/throughput/result_file.h"
@@ -76,8 +75,7 @@ void check_reports(const ThroughputSession& session) {
     (void)throughput_csv(session);
     (void)throughput_text(session);
     (void)grids_as_markdown(session, grids_by_servers(session));
-    (void)throughput_svg(session);
-    (void)svg_by_servers(session);
+    (void)plot_of_messages(session, "figure.svg");
     (void)throughput_plot(session, "figure.svg");
     (void)plot_by_servers(session, "figure.svg");
 }

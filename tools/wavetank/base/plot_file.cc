@@ -50,15 +50,30 @@ bool is_whole(const std::string& figure, const std::string& bytes) {
 
 }  // namespace
 
+std::optional<Error> check_gnuplot(const std::string& option) {
+    if (run_in_shell("command -v gnuplot").code == 0) return std::nullopt;
+    return Error{option + " needs gnuplot; on Debian: apt-get install gnuplot-nox"};
+}
+
+Result<std::string> figure_of_script(const std::string& script, const std::string& name) {
+    // gnuplot writes in place, so it draws in a folder of its own.
+    const Result<TemporaryFolder> folder = TemporaryFolder::make("plot");
+    if (!folder.ok()) return folder.error();
+    if (auto error = write_whole(folder.value().path_of("script"), script)) return Error{*error};
+    if (run_in_shell("cd " + shell_quoted(folder.value().path()) + " && gnuplot script").code != 0)
+        return Error{fmt::format("gnuplot could not draw '{}'", name)};
+    std::string bytes = read_file(folder.value().path_of(name)).value_or("");
+    if (!is_whole(name, bytes)) return Error{fmt::format("cannot write all of '{}'", name)};
+    return bytes;
+}
+
 std::optional<Error> check_plot_file(const std::string& file) {
     constexpr const char* kEndings[] = {".svg", ".pdf", ".png", kPage};
     if (std::none_of(std::begin(kEndings), std::end(kEndings),
                      [&](const char* ending) { return file.ends_with(ending); })) {
         return Error{fmt::format("--plot is '{}'; it must end in .svg, .pdf, .png or .html", file)};
     }
-    if (run_in_shell("command -v gnuplot").code != 0) {
-        return Error{"--plot needs gnuplot; on Debian: apt-get install gnuplot-nox"};
-    }
+    if (auto error = check_gnuplot("--plot")) return error;
     if (auto problem = make_folder_of(file)) return Error{*problem};
     return check_script(file);
 }
@@ -72,21 +87,12 @@ std::optional<Error> draw_plot(const Program& program, const std::string& file,
     const std::string name = std::filesystem::path(figure).filename();
     const Result<std::string> script = source.script(name);
     if (!script.ok()) return script.error();
-    // gnuplot writes in place, so it draws in a folder of its own.
-    const Result<TemporaryFolder> folder = TemporaryFolder::make("plot");
-    if (!folder.ok()) return folder.error();
     if (auto error = write_whole(script_file, with_hash(script.value()))) return Error{*error};
-    const std::string command =
-        fmt::format("cd {} && gnuplot {}", shell_quoted(folder.value().path()),
-                    shell_quoted(std::filesystem::absolute(script_file).string()));
-    if (run_in_shell(command).code != 0) {
-        return Error{fmt::format("gnuplot could not draw '{}'", figure)};
-    }
-    const std::string bytes = read_file(folder.value().path_of(name)).value_or("");
-    if (!is_whole(figure, bytes)) return Error{fmt::format("cannot write all of '{}'", figure)};
-    if (auto error = write_whole(figure, bytes)) return Error{*error};
+    const Result<std::string> bytes = figure_of_script(script.value(), name);
+    if (!bytes.ok()) return bytes.error();
+    if (auto error = write_whole(figure, bytes.value())) return Error{*error};
     if (is_page) {
-        const Result<std::string> page = source.page(bytes);
+        const Result<std::string> page = source.page(bytes.value());
         if (!page.ok()) return page.error();
         if (auto error = write_whole(file, page.value())) return Error{*error};
     }

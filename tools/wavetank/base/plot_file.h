@@ -10,6 +10,11 @@
 
 namespace wavetank {
 
+// An error if gnuplot is missing, which `option` needs.
+std::optional<Error> check_gnuplot(const std::string& option);
+// The content of the file `name`, which the script draws. It leaves no file.
+Result<std::string> figure_of_script(const std::string& script, const std::string& name);
+
 // An error if this file could not be drawn, so that nobody learns this after a long measurement.
 std::optional<Error> check_plot_file(const std::string& file);
 

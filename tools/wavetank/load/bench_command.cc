@@ -721,7 +721,7 @@ examples:
                 "folder that FILE names, if any"),
     row::option(option::kFormat, "NAME",
                 "print the result as text (default), markdown, csv, json, or svg (a chart of "
-                "messages/s, which needs no gnuplot)"),
+                "messages/s, which needs gnuplot)"),
     kJsonRow,
     row::text(R"(
 Without --rate, the next message is sent when an answer arrives (closed loop).

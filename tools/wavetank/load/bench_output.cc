@@ -11,7 +11,6 @@
 #include "reports/tally.h"
 #include "reports/throughput/throughput_page.h"
 #include "reports/throughput/throughput_plot.h"
-#include "reports/throughput/throughput_svg.h"
 #include "reports/throughput/throughput_table.h"
 #include "tools/wavetank/base/option_names.h"
 #include "tools/wavetank/base/plot_file.h"
@@ -27,15 +26,25 @@ struct Shown {
     std::size_t columns;
     Verdict verdict;
 };
-const std::map<std::string, std::string (*)(const Shown&)> kFormats = {
-    {"text", [](const Shown& it) { return grids_as_text(it.session, it.grids, it.columns); }},
-    {"markdown", [](const Shown& it) { return grids_as_markdown(it.session, it.grids); }},
-    {"csv", [](const Shown& it) { return throughput_csv(it.session); }},
-    {"json",
-     [](const Shown& it) { return throughput_json(it.session, it.changes, name_of(it.verdict)); }},
-    {"svg", [](const Shown& it) {
-         return it.by_servers ? svg_by_servers(it.session) : throughput_svg(it.session);
-     }}};
+using Text = Result<std::string>;
+
+Text as_svg(const Shown& it) {
+    const std::string name = "figure.svg";
+    const Text script = (it.by_servers ? plot_by_servers : plot_of_messages)(it.session, name);
+    return script.ok() ? figure_of_script(script.value(), name) : script;
+}
+
+std::string as_json(const Shown& it) {
+    return throughput_json(it.session, it.changes, name_of(it.verdict));
+}
+
+const std::map<std::string, Text (*)(const Shown&)> kFormats = {
+    {"text",
+     [](const Shown& it) -> Text { return grids_as_text(it.session, it.grids, it.columns); }},
+    {"markdown", [](const Shown& it) -> Text { return grids_as_markdown(it.session, it.grids); }},
+    {"csv", [](const Shown& it) -> Text { return throughput_csv(it.session); }},
+    {"json", [](const Shown& it) -> Text { return as_json(it); }},
+    {"svg", as_svg}};
 
 }  // namespace
 
@@ -49,6 +58,9 @@ Result<BenchOutput> bench_output(const Arguments& arguments, std::string* json) 
     if (!kFormats.contains(output.format)) {
         return Error{fmt::format("--format is '{}'; it can be text, markdown, csv, json or svg",
                                  output.format)};
+    }
+    if (output.format == "svg") {
+        if (auto error = check_gnuplot("--format svg")) return *error;
     }
     const Result<BaselineOptions> baseline = read_baseline_options(arguments);
     if (!baseline.ok()) return baseline.error();
@@ -76,10 +88,12 @@ Result<int> report_bench(const Program& program, const ThroughputSession& sessio
         text_columns(program),
         verdict};
     if (!changes.rows.empty()) shown.grids.push_back(change_grid(changes));
-    program.out << kFormats.at(output.format)(shown);
+    if (output.json != nullptr) *output.json = as_json(shown);
+    const Text text = kFormats.at(output.format)(shown);
+    if (!text.ok()) return text.error();
+    program.out << text.value();
     if (output.format == "markdown" && changes.loss_max)
         program.out << "\n### Verdict\n\n" << indented(losses, "    ");
-    if (output.json != nullptr) *output.json = kFormats.at("json")(shown);
     if (!output.plot.empty()) {
         const PlotSource source{.script =
                                     [&](const std::string& name) {
