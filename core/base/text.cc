@@ -1,78 +1,32 @@
-// Checks UTF-8 by the table of well-formed byte sequences (Unicode standard, table 3-7).
+// Boost decodes UTF-8.
 #include "core/base/text.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
+#include <boost/locale/utf.hpp>
 #include <charconv>
-#include <cstdio>
-#include <cstring>
 #include <fstream>
 #include <iterator>
 
+#include "core/base/output_file.h"
+
 namespace wavetank {
-namespace {
-
-constexpr std::string_view kReplacement = "\xEF\xBF\xBD";
-
-struct ByteRange {
-    unsigned char first;
-    unsigned char last;
-};
-// The allowed values of the second byte after `lead`. Later bytes are always 80..BF.
-ByteRange second_byte(unsigned char lead) {
-    switch (lead) {
-        case 0xE0:
-            return {0xA0, 0xBF};
-        case 0xED:
-            return {0x80, 0x9F};  // no surrogates
-        case 0xF0:
-            return {0x90, 0xBF};
-        case 0xF4:
-            return {0x80, 0x8F};
-        default:
-            return {0x80, 0xBF};
-    }
-}
-
-// The length of the first character in `text`, or 0 if it is not well-formed.
-std::size_t character_length(std::string_view text) {
-    const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-    const unsigned char lead = byte(0);
-    if (lead < 0x80) return 1;
-    if (lead < 0xC2 || lead > 0xF4) return 0;
-    const std::size_t length = lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4;
-    if (text.size() < length) return 0;
-    const ByteRange range = second_byte(lead);
-    if (byte(1) < range.first || byte(1) > range.last) return 0;
-    for (std::size_t i = 2; i < length; ++i) {
-        if (byte(i) < 0x80 || byte(i) > 0xBF) return 0;
-    }
-    return length;
-}
-
-bool is_allowed(std::string_view character) {
-    if (character == "\t" || character == "\n") return true;
-    // XML does not allow U+FFFE and U+FFFF. U+0080 to U+009F are control characters.
-    if (character == "\xEF\xBF\xBE" || character == "\xEF\xBF\xBF") return false;
-    if (character.size() == 2 && character[0] == '\xC2') {
-        return static_cast<unsigned char>(character[1]) >= 0xA0;
-    }
-    return character.size() > 1 || (character[0] >= 0x20 && character[0] != 0x7F);
-}
-
-}  // namespace
 
 std::string printable(std::string_view text) {
+    namespace utf = boost::locale::utf;
     std::string out;
     out.reserve(text.size());
     while (!text.empty()) {
-        const std::size_t length = character_length(text);
-        const std::size_t taken = length == 0 ? 1 : length;
-        const std::string_view character = text.substr(0, taken);
-        out += length != 0 && is_allowed(character) ? character : kReplacement;
-        text.remove_prefix(taken);
+        const char* next = text.data();
+        const utf::code_point code = utf::utf_traits<char>::decode(next, text.data() + text.size());
+        const bool is_valid = code != utf::illegal && code != utf::incomplete;
+        const std::size_t size = is_valid ? static_cast<std::size_t>(next - text.data()) : 1;
+        const bool is_control =
+            (code < ' ' && code != '\t' && code != '\n') || (code >= 0x7f && code < 0xa0);
+        const bool is_in_xml = code != 0xfffe && code != 0xffff;
+        out += is_valid && !is_control && is_in_xml ? text.substr(0, size) : "\ufffd";
+        text.remove_prefix(size);
     }
     return out;
 }
@@ -190,15 +144,7 @@ std::optional<std::string> read_file(const std::string& path) {
 }
 
 std::optional<std::string> write_file(const std::string& path, std::string_view content) {
-    std::FILE* file = std::fopen(path.c_str(), "wb");
-    if (file == nullptr) return fmt::format("cannot write '{}': {}", path, std::strerror(errno));
-    const bool written = std::fwrite(content.data(), 1, content.size(), file) == content.size();
-    const int write_error = errno;
-    if (std::fclose(file) != 0 || !written) {
-        return fmt::format("cannot write '{}': {}", path,
-                           std::strerror(written ? errno : write_error));
-    }
-    return std::nullopt;
+    return write_whole(path, content);
 }
 
 }  // namespace wavetank

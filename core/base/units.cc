@@ -20,10 +20,14 @@ constexpr std::size_t kDecimalsMax = 9;
 constexpr std::string_view kSpaces[] = {" ", "\t", "\u00a0", "\u202f", "\u2009", "\xa0"};
 
 // The micro sign, the Greek letter that looks the same, and the micro sign of Latin-1.
-constexpr std::pair<std::string_view, uint64_t> kTimeUnits[] = {
-    {"h", 3'600'000'000'000}, {"m", 60'000'000'000}, {"s", 1'000'000'000},
-    {"ms", 1'000'000},        {"us", 1'000},         {"\u00b5s", 1'000},
-    {"\u03bcs", 1'000},       {"\xb5s", 1'000},      {"ns", 1}};
+constexpr std::pair<std::string_view, uint64_t> kTimeUnits[] = {{"h", 3'600'000'000'000},
+                                                                {"m", 60'000'000'000},
+                                                                {"s", 1'000'000'000},
+                                                                {"ms", 1'000'000},
+                                                                {"us", 1'000},
+                                                                {"\u00b5s", 1'000},
+                                                                {"\u03bcs", 1'000},
+                                                                {"ns", 1}};
 
 struct Part {
     std::string_view number;

@@ -64,6 +64,8 @@ std::vector<Mistake> find_foreign_marks(const std::vector<Token>& tokens) {
     std::vector<ForeignMark> causes;
     int spoilt_line = 0;
     for (std::size_t at = 0; at + 1 < tokens.size(); ++at) {
+        if (!is_utf8(tokens[at].text))
+            return {{tokens[at].place, fmt::format("this is not UTF-8; {}", kUseUtf8)}};
         const int line = tokens[at].place.line;
         if (line == spoilt_line) continue;
         std::optional<ForeignMark> mark = comment_at(tokens, at);

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include <bit>
+#include <boost/locale/utf.hpp>
 
 #include "core/base/text.h"
 
@@ -57,59 +57,40 @@ constexpr CodeRange kMisleading[] = {
     {0xff1a, 0xff1a, {Kind::Sign, "a full-width colon", "replace it with :"}},
 };
 
-// Only quotes and dashes are told apart from the control characters of Latin-1.
-uint32_t code_of_windows_1252(unsigned char byte) {
-    constexpr uint32_t kFrom91[] = {0x2018, 0x2019, 0x201c, 0x201d, 0x2022, 0x2013, 0x2014};
-    if (byte >= 0x91 && byte <= 0x97) return kFrom91[byte - 0x91];
-    if (byte == 0x84) return 0x201e;
-    return byte >= 0x80 && byte < 0xa0 ? 0xfffd : byte;
-}
-
-struct CodeAndSize {
-    uint32_t code;
-    std::size_t size;
-};
-// Requires a text that is not empty.
-CodeAndSize first_code(std::string_view text) {
-    const auto lead = static_cast<unsigned char>(text[0]);
-    const auto size = static_cast<std::size_t>(std::countl_one(lead));
-    const CodeAndSize single{code_of_windows_1252(lead), 1};
-    if (size < 2 || size > 4 || size > text.size()) return single;
-    uint32_t code = lead & (0x7fU >> size);
-    for (const char next : text.substr(1, size - 1)) {
-        if ((next & 0xc0) != 0x80) return single;
-        code = code << 6 | (static_cast<unsigned char>(next) & 0x3fU);
-    }
-    return {code, size};
+// Takes one character. Requires a text that is not empty. Nothing if it is no UTF-8.
+std::optional<uint32_t> take_code(std::string_view& text) {
+    namespace utf = boost::locale::utf;
+    const char* next = text.data();
+    const utf::code_point code = utf::utf_traits<char>::decode(next, text.data() + text.size());
+    if (code == utf::illegal || code == utf::incomplete) return std::nullopt;
+    text.remove_prefix(static_cast<std::size_t>(next - text.data()));
+    return code;
 }
 
 }  // namespace
 
-void append_utf8(std::string& text, uint32_t code) {
-    constexpr uint32_t kFirstByte[] = {0x00, 0xc0, 0xe0, 0xf0};
-    uint32_t following = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-    text.push_back(static_cast<char>(kFirstByte[following] | code >> (6 * following)));
-    while (following-- > 0)
-        text.push_back(static_cast<char>(0x80 | (code >> (6 * following) & 0x3f)));
-}
-
-std::optional<uint32_t> code_of_surrogates(uint32_t high, uint32_t low) {
-    if ((high & 0xfc00) != 0xd800 || (low & 0xfc00) != 0xdc00) return std::nullopt;
-    return 0x10000 + ((high & 0x3ff) << 10 | (low & 0x3ff));
+bool is_utf8(std::string_view text) {
+    while (!text.empty()) {
+        if (!take_code(text)) return false;
+    }
+    return true;
 }
 
 std::optional<MisleadingCharacter> find_misleading(std::string_view text) {
-    for (std::size_t at = 0; at < text.size();) {
-        if (text[at] >= ' ' && text[at] <= '~') {
-            ++at;
-            continue;
+    for (std::string_view rest = text; !rest.empty();) {
+        const std::size_t at = text.size() - rest.size();
+        const std::optional<uint32_t> code = take_code(rest);
+        if (!code) {
+            return MisleadingCharacter{Kind::NoUtf8, "a byte that is not UTF-8",
+                                       kUseUtf8,     static_cast<unsigned char>(rest[0]),
+                                       at,           1};
         }
-        const auto [code, size] = first_code(text.substr(at));
+        if (*code >= ' ' && *code <= '~') continue;
         for (const auto& [first, last, what] : kMisleading) {
-            if (code < first || code > last) continue;
-            return MisleadingCharacter{what.kind, what.name, what.remedy, code, at, size};
+            if (*code < first || *code > last) continue;
+            const std::size_t size = text.size() - rest.size() - at;
+            return MisleadingCharacter{what.kind, what.name, what.remedy, *code, at, size};
         }
-        at += size;
     }
     return std::nullopt;
 }
@@ -118,11 +99,10 @@ std::string visible_line(std::string_view text) {
     std::string line;
     while (const std::optional<MisleadingCharacter> found = find_misleading(text)) {
         line += text.substr(0, found->offset);
-        if (found->kind == Kind::Invisible) {
-            line += fmt::format("<U+{:04X}>", found->code);
-        } else {
-            append_utf8(line, found->code);
-        }
+        line += found->kind == Kind::Invisible ? fmt::format("<U+{:04X}>", found->code)
+                : found->kind == Kind::NoUtf8
+                    ? fmt::format("<0x{:02X}>", found->code)
+                    : std::string(text.substr(found->offset, found->size));
         text.remove_prefix(found->offset + found->size);
     }
     return printable(line.append(text));

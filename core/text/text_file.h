@@ -1,7 +1,7 @@
-// The reader of all text files that people write. However a file was saved, the parsers get *plain
-// text*: UTF-8 without byte order marks and zero bytes, with "\n" as its line end. The first bytes
-// tell the form, not the name of the file: gzip, and UTF-16 or UTF-32 with or without a mark. A
-// line that is no UTF-8 is read as Windows-1252, which includes Latin-1.
+// The reader of all text files that people write. A file is in UTF-8, UTF-16 or UTF-32, and may be
+// compressed with gzip. The parsers get *plain text*: UTF-8 without byte order marks and zero
+// bytes, with "\n" as its line end. Bytes that are no UTF-8 stay, because they do no harm in a
+// comment. A parser must refuse them in all that it reads (`is_utf8` in characters.h).
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,8 @@ struct TextKind {
     uint64_t bytes_max;  // of the file, and of its unpacked content; whole MiB
     // False for a file that a command reads more than once.
     bool may_be_standard_input = true;
+    // Byte order marks after the first line stay. They show where files were joined.
+    bool keeps_inner_marks = false;
 };
 
 // Returns plain text. Reads no more than the limit, also from a pipe or a device. The error names
@@ -33,7 +35,5 @@ struct TextProblem {
 };
 // Changes the content of a file to plain text. After a problem, `bytes` has no meaning.
 std::optional<TextProblem> make_plain(std::string& bytes, const TextKind& kind);
-// True if make_plain would accept the bytes and change nothing, so that no copy is needed.
-bool is_plain(std::string_view bytes);
 
 }  // namespace wavetank

@@ -14,6 +14,7 @@
 #include "core/config/text_format.h"
 #include "core/config/tokens.h"
 #include "core/config/tree.h"
+#include "core/text/characters.h"
 #include "scenario.pb.h"
 
 namespace wavetank {
@@ -310,8 +311,14 @@ Result<std::vector<std::string>> read_settings_file(const std::string& path) {
     const Result<std::string> text = read_text_file(path, setting_text::kSettingsFile);
     if (!text.ok()) return text.error();
     std::vector<std::string> settings;
+    std::size_t line_number = 0;
     for (const std::string_view line : lines_of(text.value())) {
-        if (!trimmed(line).empty() && !trimmed(line).starts_with('#')) settings.emplace_back(line);
+        ++line_number;
+        if (!trimmed(line).empty() && !trimmed(line).starts_with('#')) {
+            if (!is_utf8(line))
+                return Error{fmt::format("line {} is not UTF-8; {}", line_number, kUseUtf8)};
+            settings.emplace_back(line);
+        }
         if (!line.starts_with(kSettingsVersionMark)) continue;
         const std::string number(line.substr(kSettingsVersionMark.size()));
         const FormatVersion version{.found = std::strtoull(number.c_str(), nullptr, 10),

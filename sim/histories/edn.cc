@@ -5,7 +5,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <boost/locale/utf.hpp>
 #include <charconv>
+#include <iterator>
 
 #include "core/text/characters.h"
 #include "sim/histories/edn_number.h"
@@ -30,9 +32,9 @@ bool closes(char c) {
 }
 
 // The UTF-16 unit of an escape \uXXXX at the beginning of the text.
-std::optional<uint32_t> escaped_unit(std::string_view text) {
+std::optional<uint16_t> escaped_unit(std::string_view text) {
     if (text.size() < 6 || !text.starts_with("\\u")) return std::nullopt;
-    uint32_t unit = 0;
+    uint16_t unit = 0;
     const char* const end = text.data() + 6;
     if (std::from_chars(text.data() + 2, end, unit, 16).ptr != end) return std::nullopt;
     return unit;
@@ -41,8 +43,11 @@ std::optional<uint32_t> escaped_unit(std::string_view text) {
 // Appends what the escape at the beginning of `text` stands for, and returns its length.
 std::size_t append_escape(std::string& out, std::string_view text) {
     if (const auto unit = escaped_unit(text)) {
-        const auto both = code_of_surrogates(*unit, escaped_unit(text.substr(6)).value_or(0));
-        append_utf8(out, both.value_or(*unit));
+        using Utf16 = boost::locale::utf::utf_traits<char16_t>;
+        const auto low = static_cast<uint16_t>(escaped_unit(text.substr(6)).value_or(0));
+        const bool both = Utf16::is_first_surrogate(*unit) && Utf16::is_second_surrogate(low);
+        boost::locale::utf::utf_traits<char>::encode(
+            both ? Utf16::combine_surrogate(*unit, low) : *unit, std::back_inserter(out));
         return both ? 12 : 6;
     }
     constexpr std::string_view kNames = "ntrbf\"\\/'";

@@ -12,6 +12,7 @@
 
 #include "core/base/letters.h"
 #include "core/base/text.h"
+#include "core/text/characters.h"
 #include "sim/histories/json_event.h"
 #include "sim/histories/log_line.h"
 
@@ -201,6 +202,7 @@ Result<std::optional<HistoryEvent>> HistoryEvents::next_of_edn() {
 // Skips lines that are not events, such as messages of the tested program.
 Result<std::optional<HistoryEvent>> HistoryEvents::next_of_log() {
     while (!log_.empty()) {
+        while (log_.starts_with(kByteOrderMark)) log_.remove_prefix(kByteOrderMark.size());
         const std::size_t length = std::min(log_.find('\n'), log_.size());
         const std::string line = without_colours(log_.substr(0, length));
         const bool has_end = length < log_.size();

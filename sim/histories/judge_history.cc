@@ -12,6 +12,7 @@
 #include "core/base/text.h"
 #include "sim/histories/edn.h"
 #include "sim/histories/history_order.h"
+#include "sim/histories/joined_files.h"
 
 namespace wavetank {
 namespace {
@@ -97,34 +98,6 @@ bool appends_to_lists(const RecordedHistory& history) {
            std::ranges::any_of(history.operations, returns_list);
 }
 
-// Files that were joined: the lines fall into parts, and no process occurs in two of them.
-struct Joint {
-    uint64_t line = 0;  // at which the second part begins; 0: it does not look joined
-    bool has_one_process_per_part = true;
-};
-
-// A part needs two operations, because a short example often has a new process for its last one.
-// After an unknown outcome a client goes on as a new process, so that ends no part.
-Joint find_joint(const RecordedHistory& history) {
-    const auto operations = std::span(history.operations).subspan(history.initial);
-    std::map<ClientId, std::size_t> last;
-    for (std::size_t i = 0; i < operations.size(); ++i) last[operations[i].client] = i;
-    Joint joint;
-    std::vector<std::size_t> beginnings;  // of the parts
-    std::size_t begin = 0;
-    std::size_t end = 0;
-    for (std::size_t i = 0; i < operations.size(); ++i) {
-        end = std::max(end, last[operations[i].client]);
-        const bool is_last = i + 1 == operations.size();
-        joint.has_one_process_per_part &= operations[i].client == operations[begin].client;
-        if (i < end || (!is_last && operations[i].completed > operations[i + 1].invoked)) continue;
-        if (i > begin) beginnings.push_back(begin);
-        begin = i + 1;
-    }
-    if (beginnings.size() > 1) joint.line = operations[beginnings[1]].number;
-    return joint;
-}
-
 // Each step returns false if it has made the verdict Unknown.
 class HistoryJudge {
  public:
@@ -147,7 +120,7 @@ class HistoryJudge {
     bool is_usable(HistoryOrder order);
     bool has_results();
     bool other_orders_agree(Linearizability verdict);
-    bool is_one_recording(Linearizability verdict);
+    bool holds_if_joined(const Checked& checked);
     bool passes_with_nil_reads();
     bool also_fails(const RecordedHistory& other, const char* reason, std::string remark);
     bool fails_however_values_are_meant();
@@ -272,29 +245,23 @@ bool HistoryJudge::other_orders_agree(Linearizability verdict) {
 }
 
 // Without stamps, the same lines may be joined files, or clients that ran one after another.
-bool HistoryJudge::is_one_recording(Linearizability verdict) {
+bool HistoryJudge::holds_if_joined(const Checked& checked) {
     const RecordedHistory& history = result_.history;
-    const auto has_stamps = [](const Stamps& stamps) {
-        return std::ranges::any_of(
-            stamps.spans, [](const Stamps::Span& span) { return span.invoked.has_value(); });
-    };
-    if (judging_.order || has_stamps(history.times) || has_stamps(history.indexes)) return true;
-    const Joint joint = find_joint(history);
-    if (joint.line == 0) return true;
-    result_.remarks.push_back(fmt::format(
-        "The order of the lines was not checked: there is no :time or :index, and only new "
-        "processes follow from line {} on. If files were joined there, record :time and use "
-        "--order time. If the lines are in the order of real time, use --order lines.",
-        joint.line));
-    if (verdict == Linearizability::Ok || !joint.has_one_process_per_part) return true;
-    // A failure is certain if it remains when all operations overlap.
-    RecordedHistory overlapping = history;
-    for (KvOperation& operation : std::span(overlapping.operations).subspan(history.initial)) {
-        if (operation.completed != UINT64_MAX)
-            operation.completed += history.operations.back().invoked;
-    }
-    return check(overlapping, HistoryOrder::Lines).report.verdict == Linearizability::Illegal ||
-           unknown("the file may be joined from the files of several clients");
+    if (judging_.order) return true;
+    const std::optional<JoinedFiles> joined = find_joined_files(history, text_);
+    if (!joined) return true;
+    const bool holds = checked.report.verdict == Linearizability::Ok
+                           ? !have_a_common_value(history, *joined)
+                           : check_linearizability(with_other_parts_overlapping(
+                                                       history, *joined, *checked.report.operation),
+                                                   judging_.budget)
+                                     .verdict == Linearizability::Illegal;
+    return holds ||
+           unknown("the file may be joined from several, and their order is not known",
+                   fmt::format("No :time or :index confirms the order of the lines, and {}. If "
+                               "files were joined there, record :time and use --order time. If "
+                               "the lines are in the order of real time, use --order lines.",
+                               joined->sign));
 }
 
 bool HistoryJudge::passes_with_nil_reads() {
@@ -410,7 +377,7 @@ HistoryJudgement HistoryJudge::judge(RecordedHistory history) {
                          : verdict == Linearizability::Ok
                              ? other_orders_agree(verdict) && passes_with_nil_reads()
                              : other_orders_agree(verdict) && fails_however_values_are_meant();
-    if (certain && is_one_recording(verdict)) {
+    if (certain && holds_if_joined(checked)) {
         result_.verdict = verdict;
         result_.report = std::move(checked.report);
         if (checked.ordered) result_.history = std::move(*checked.ordered);

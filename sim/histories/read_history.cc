@@ -10,6 +10,7 @@
 #include <set>
 
 #include "core/base/letters.h"
+#include "core/text/characters.h"
 #include "sim/histories/edn_number.h"
 #include "sim/histories/history_events.h"
 
@@ -78,6 +79,15 @@ bool has_independent_keys(std::string_view text) {
 bool only_acknowledges(const Edn& value) {
     const std::string word = lower_case(without_type(value));
     return word.empty() || word == kNil || word == "true" || word == "ok";
+}
+
+// The reason of a failure is not looked at, because no result shows it.
+bool has_only_utf8(const HistoryEvent& event) {
+    const bool counts =
+        event.type == HistoryEventType::Invoke || event.type == HistoryEventType::Ok;
+    return is_utf8(event.process + event.function) &&
+           (!event.key || is_utf8(to_string(*event.key))) &&
+           (!counts || !event.value || is_utf8(to_string(*event.value)));
 }
 
 class HistoryReader {
@@ -316,6 +326,7 @@ std::optional<Error> HistoryReader::check_answer(const HistoryEvent& event,
 void HistoryReader::complete(const HistoryEvent& event, Process& process) {
     process.open = false;
     recorded_.answered[process.place] = event.line;
+    if (event.type == HistoryEventType::Info) recorded_.info_lines.push_back(event.line);
     recorded_.times.answer(process.place, event.time, event.line);
     recorded_.indexes.answer(process.place, event.index, event.line);
     note_cut_value(event);
@@ -448,12 +459,15 @@ void HistoryReader::begin_with(const std::string& value) {
 }
 
 std::optional<Error> HistoryReader::add_all(HistoryEvents& events, std::string_view text) {
+    const bool is_all_utf8 = is_utf8(text);
     for (bool first = true;;) {
         Result<std::optional<HistoryEvent>> next = events.next();
         if (!next.ok()) return next.error();
         if (!next.value()) return std::nullopt;
         HistoryEvent& event = *next.value();
         if (!is_of_client(event)) continue;
+        if (!is_all_utf8 && !has_only_utf8(event))
+            return error_at(event, fmt::format("the event is not UTF-8; {}", kUseUtf8));
         if (first) {
             recorded_.model = reading_.model.value_or(event.key ? HistoryModel::KeyValue
                                                                 : HistoryModel::Register);
@@ -493,12 +507,7 @@ Result<RecordedHistory> HistoryReader::read(std::string_view text) {
 }  // namespace
 
 Result<RecordedHistory> read_history(std::string_view text, const HistoryReading& reading) {
-    if (is_plain(text)) return HistoryReader(reading).read(text);
-    std::string plain(text);
-    if (const std::optional<TextProblem> problem = make_plain(plain, kHistoryFile)) {
-        return Error{fmt::format("line {}: {}", problem->line, problem->what)};
-    }
-    return HistoryReader(reading).read(plain);
+    return HistoryReader(reading).read(text);
 }
 
 }  // namespace wavetank

@@ -23,7 +23,8 @@
 
 namespace wavetank {
 
-inline constexpr TextKind kHistoryFile{.name = "a history", .bytes_max = 512 << 20};
+inline constexpr TextKind kHistoryFile{
+    .name = "a history", .bytes_max = 512 << 20, .keeps_inner_marks = true};
 
 enum class HistoryModel : uint8_t { Register, KeyValue };
 
@@ -51,6 +52,7 @@ struct RecordedHistory {
     std::size_t initial = 0;
     // By operation: the line of its answer, or 0.
     std::vector<uint64_t> answered;
+    std::vector<uint64_t> info_lines;  // of the answers with :info, in their order
     std::size_t processes = 0;
     std::size_t reads_of_nil = 0;            // these reads say nothing
     std::size_t unanswered = 0;              // operations without any answer, not even :info
@@ -67,8 +69,7 @@ struct RecordedHistory {
     std::vector<std::pair<ClientId, std::string>> names;
 };
 
-// `text` may have any form that make_plain accepts. An error begins with the line, for example
-// "line 7: ...".
+// `text` is plain (core/text/text_file.h). An error begins with the line: "line 7: ...".
 Result<RecordedHistory> read_history(std::string_view text, const HistoryReading& reading = {});
 
 }  // namespace wavetank

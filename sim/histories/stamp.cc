@@ -2,6 +2,7 @@
 #include "sim/histories/stamp.h"
 
 #include <algorithm>
+#include <ctime>
 
 #include "sim/histories/edn_number.h"
 
@@ -29,15 +30,6 @@ int minutes_east_of_utc(std::string_view zone) {
     return (zone[0] == '-' ? -1 : 1) * (two_digits(zone, 1) * 60 + minutes);
 }
 
-// Counts years from March, so that the leap day is the last day of a year.
-int64_t days_since_1970(int year, int month, int day) {
-    constexpr int64_t kDaysBefore1970 = 719'468;
-    const int64_t years = month > 2 ? year : year - 1;
-    const int months = (month + 9) % 12;
-    return years * 365 + years / 4 - years / 100 + years / 400 + (153 * months + 2) / 5 + day - 1 -
-           kDaysBefore1970;
-}
-
 // Drops the digits after the ninth behind the point. Nothing if the number needs more than 64 bits.
 std::optional<StampValue> stamp_of_number(const EdnNumber& number) {
     const int64_t before_point = std::ssize(number.digits) + number.exponent;
@@ -62,8 +54,12 @@ std::optional<StampValue> stamp_of_number(const EdnNumber& number) {
 std::optional<StampValue> time_of_date(std::string_view text) {
     constexpr std::string_view kDate = "9999-99-99_99:99:99";
     if (!begins_like(text, kDate)) return std::nullopt;
-    const int64_t days = days_since_1970(two_digits(text, 0) * 100 + two_digits(text, 2),
-                                         two_digits(text, 5), two_digits(text, 8));
+    std::tm date{.tm_sec = two_digits(text, 17),
+                 .tm_min = two_digits(text, 14),
+                 .tm_hour = two_digits(text, 11),
+                 .tm_mday = two_digits(text, 8),
+                 .tm_mon = two_digits(text, 5) - 1,
+                 .tm_year = two_digits(text, 0) * 100 + two_digits(text, 2) - 1900};
     std::string_view rest = text.substr(kDate.size());
     int64_t nanos = 0;
     if (rest.starts_with('.') || rest.starts_with(',')) {
@@ -73,9 +69,8 @@ std::optional<StampValue> time_of_date(std::string_view text) {
             rest.remove_prefix(1);
         }
     }
-    const int64_t minutes =
-        (days * 24 + two_digits(text, 11)) * 60 + two_digits(text, 14) - minutes_east_of_utc(rest);
-    return StampValue{.whole = minutes * 60 + two_digits(text, 17), .billionths = nanos};
+    date.tm_min -= minutes_east_of_utc(rest);
+    return StampValue{.whole = ::timegm(&date), .billionths = nanos};
 }
 
 Stamp stamp_of(std::string_view text) {

@@ -35,7 +35,7 @@ TEST(Duration, PrintsTheShortestExactForm) {
 }
 
 TEST(Duration, ReadsWhatPeopleWrite) {
-    for (const char* text : {"500\u00b5s", "500\u03bcs", "500\xb5s", "0.5 ms", "500\u00a0us"}) {
+    for (const char* text : {"500\u00b5s", "500\u03bcs", "0.5 ms", "500\u00a0us"}) {
         EXPECT_EQ(parse_duration(text), microseconds(500)) << text;
     }
     EXPECT_EQ(parse_duration("1m30s"), seconds(90));

@@ -9,6 +9,7 @@
 
 #include "core/base/text.h"
 #include "core/config/deployment.h"
+#include "core/text/characters.h"
 #include "core/text/quoting.h"
 #include "core/text/test/saved_forms.h"
 
@@ -31,20 +32,21 @@ std::string text_or_error(const std::string& path, const TextKind& kind = kNote)
 
 TEST(TextFile, EverySavedFormGivesTheSameText) {
     const std::string text = "# 500\u00b5s \u6c34 \U0001f30a\n\n\n\tname: \"a\ufeffb\"\nend";
-    ASSERT_TRUE(is_plain(text));
     for (uint64_t seed = 0; seed < 300; ++seed) {
-        const std::string saved = saved_form(text, seed);
-        EXPECT_EQ(plain_or_problem(saved), text) << "seed " << seed;
-        EXPECT_EQ(is_plain(saved), saved == text) << "seed " << seed;
+        EXPECT_EQ(plain_or_problem(saved_form(text, seed)), text) << "seed " << seed;
     }
-    EXPECT_EQ(plain_or_problem("\ufeffa\r\r\n\ufeffb\rcaf\xe9\n\x1a"), "a\nb\ncafé\n");
+    EXPECT_EQ(plain_or_problem("\ufeffa\r\r\n\ufeffb\rcafé\n\x1a"), "a\nb\ncafé\n");
     EXPECT_EQ(plain_or_problem(gzipped("a") + gzipped("") + std::string(500, '\0')), "a");
 }
 
-TEST(TextFile, Windows1252IsDecodedOrRefused) {
-    EXPECT_EQ(plain_or_problem("Z\xfcrich \x96 5 \x80\nZürich"), "Zürich – 5 €\nZürich");
-    for (const char* text : {"a\nno letter: \x81", "a\nZ\xfcrich and Zürich\n"})
-        EXPECT_THAT(plain_or_problem(text), HasSubstr("line 2: the line is neither UTF-8"));
+TEST(TextFile, BytesThatAreNoUtf8MayOnlyBeInComments) {
+    const std::string start = "# Z\xfcrich\ncluster: 1 # \x81\nservers { id: 1 port: 1 host: ";
+    EXPECT_TRUE(parse_deployment(start + "'a' }", "f").ok());
+    for (const char* host : {"'Z\xfcrich'", "'#\xc3'", "\x93z\x94", "\xa0'a'"}) {
+        EXPECT_EQ(parse_deployment(start + host + " }", "f").error().message,
+                  std::string("f:3:31: error: this is not UTF-8; ") + kUseUtf8);
+    }
+    EXPECT_EQ(visible_line("Z\xfcrich \u201cZürich\u201d"), "Z<0xFC>rich \u201cZürich\u201d");
 }
 
 TEST(TextFile, DamageIsNeverReadAsAShorterText) {
@@ -64,10 +66,9 @@ TEST(TextFile, DamageIsNeverReadAsAShorterText) {
                     HasSubstr("line 3: the file begins in UTF-" + std::to_string(8 * width)));
     }
     EXPECT_THAT(plain_or_problem("a\n" + widened("b\n", 2, false)), HasSubstr("line 2: a zero"));
-    EXPECT_THAT(plain_or_problem(gzipped(packed)), HasSubstr("gzip twice"));
-    EXPECT_THAT(plain_or_problem(gzipped("name" + std::string(253, '\0') + "ustar")),
-                HasSubstr("tar"));
-    EXPECT_THAT(plain_or_problem("{\\rtf1 story"), HasSubstr("Rich Text"));
+    EXPECT_THAT(plain_or_problem(gzipped(packed)), HasSubstr("unpack an archive"));
+    EXPECT_THAT(plain_or_problem(widened("a\nb", 2, false) + "\x01\xd8" + widened("c", 2, false)),
+                HasSubstr("line 2: the file begins in UTF-16LE"));
 }
 
 TEST(TextFile, TheLimitHoldsForFilesDevicesAndUnpackedText) {

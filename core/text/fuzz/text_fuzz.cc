@@ -5,10 +5,8 @@
 #include "core/text/text_file.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
-    const std::string bytes(reinterpret_cast<const char*>(data), size);
-    std::string text = bytes;
+    std::string text(reinterpret_cast<const char*>(data), size);
     const auto problem = wavetank::make_plain(text, {.name = "a text", .bytes_max = 1 << 20});
-    if (wavetank::is_plain(bytes)) CHECK(!problem && text == bytes);
     if (problem) return 0;
     CHECK(text.find('\0') == std::string::npos);
     CHECK(text.find('\r') == std::string::npos);

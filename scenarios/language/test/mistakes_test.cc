@@ -579,8 +579,6 @@ TEST(Mistakes, AForeignMarkIsOneMessageWithItsCause) {
          "f:1:8: error: this is a curly quote (U+201C); use straight quotes (\"), here and in 1 "
          "more line"},
         {"story: \"s”", "f:1:10: error: this is a curly quote (U+201D); use straight quotes (\")"},
-        {"story: \x93s\x94",
-         "f:1:8: error: this is a curly quote (U+201C); use straight quotes (\")"},
         {"// It's “short”.\nstory: 's'", "f:1:1: error: comments begin with #; replace // with #"},
         {"story: 's'\n\u00a0\u00a0servers: 3",
          "f:2:1: error: this is a no-break space (U+00A0); replace it with a plain space"},

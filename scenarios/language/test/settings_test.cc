@@ -98,6 +98,12 @@ TEST(Settings, VariationsSplitOutsideOfBrackets) {
     }
 }
 
+TEST(Settings, ALineThatIsNoUtf8IsNamed) {
+    const std::string path = testing::TempDir() + "/settings_in_latin_1";
+    ASSERT_FALSE(write_file(path, "# Z\xfcrich\nstory=Z\xfcrich\n"));
+    EXPECT_TRUE(read_settings_file(path).error().message.starts_with("line 2 is not UTF-8"));
+}
+
 TEST(Settings, AFileMayHaveAnySavedForm) {
     const std::string path = testing::TempDir() + "/settings_in_saved_forms";
     for (uint64_t seed = 0; seed < 20; ++seed) {

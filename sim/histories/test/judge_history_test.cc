@@ -22,7 +22,10 @@ using testing::StartsWith;
 
 // "ok", "illegal", "unknown" or "error", and then all that the user is told.
 std::string judged(std::string_view text, const HistoryJudging& judging = {}) {
-    const Result<HistoryJudgement> result = judge_history(text, judging);
+    std::string plain(text);
+    if (const auto problem = make_plain(plain, kHistoryFile))
+        return fmt::format("error line {}: {}", problem->line, problem->what);
+    const Result<HistoryJudgement> result = judge_history(plain, judging);
     if (!result.ok()) return "error " + result.error().message;
     std::string all = name_of(result.value().verdict);
     if (!result.value().reason.empty()) all += " " + result.value().reason;
@@ -474,7 +477,8 @@ TEST(JudgeHistory, ReadsTheCorpusOfTheFuzzer) {
     int files = 0;
     for (const auto& file :
          std::filesystem::directory_iterator(WAVETANK_SOURCE_DIR "/sim/histories/fuzz/corpus")) {
-        EXPECT_TRUE(judge_history(read_file(file.path()).value_or("?")).ok()) << file.path();
+        EXPECT_FALSE(judged(read_file(file.path()).value_or("?")).starts_with("error"))
+            << file.path();
         ++files;
     }
     EXPECT_GE(files, 7);
@@ -491,7 +495,59 @@ TEST(JudgeHistory, FilesWithoutTimesMayBeJoined) {
                 StartsWith("illegal"));
     EXPECT_THAT(judged(writer + reader("7")), StartsWith("illegal")) << "no order explains it";
     EXPECT_THAT(judged(writer + reader("1") + done(0, "read", "2")), StartsWith("illegal"));
-    EXPECT_THAT(judged(writer + reader("2")), AllOf(StartsWith("ok"), HasSubstr("not checked")));
+    EXPECT_THAT(judged(writer + reader("2")), no_verdict("joined")) << "it may have read too early";
+    EXPECT_EQ(judged(writer + reader("2"), {.order = HistoryOrder::Lines}), "ok");
+}
+
+TEST(JudgeHistory, JoinedPartsMayHaveSeveralProcesses) {
+    const std::string writers =
+        done(0, "write", "1") + done(1, "write", "2") + done(0, "read", "2");
+    const auto readers = [](std::string_view first, std::string_view second) {
+        return done(2, "read", first) + done(3, "read", second) + done(2, "read", second);
+    };
+    EXPECT_THAT(judged(writers + readers("1", "2")), no_verdict("from line 7 on"));
+    EXPECT_THAT(judged(writers + readers("2", "2")), no_verdict("from line 7 on"));
+    EXPECT_EQ(judged(writers + done(1, "read", "1") + readers("2", "2")), "illegal")
+        << "the first part contradicts itself";
+    const std::string stamped = timed(0, "write", 1, 1, 2) + timed(0, "write", 2, 3, 4);
+    EXPECT_THAT(judged(stamped + readers("1", "2")), no_verdict("from line 5 on"));
+    EXPECT_EQ(judged(stamped + timed(1, "read", 2, 5, 6) + timed(1, "read", 2, 7, 8)), "ok");
+}
+
+TEST(JudgeHistory, JoinedPartsWithTheirOwnKeysHaveAVerdict) {
+    const auto part = [](int process, std::string_view key, std::string_view seen) {
+        return done(process, "write", "1", key, key) + done(process, "read", seen, key, key);
+    };
+    EXPECT_EQ(judged(part(0, ":key :a", "1") + part(1, ":key :b", "1")), "ok");
+    EXPECT_EQ(judged(part(0, ":key :a", "1") + part(1, ":key :b", "nil")), "illegal");
+    EXPECT_THAT(judged(part(0, ":key :a", "1") + part(1, ":key :a", "1")), no_verdict("joined"));
+}
+
+TEST(JudgeHistory, AByteOrderMarkShowsAJointThatProcessesDoNot) {
+    const std::string writer = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :write 2\n";
+    const std::string reader = " :invoke :read nil\n0 :ok :read 1\n";
+    EXPECT_EQ(judged("\ufeff" + writer + "0 :ok :write 2\n0" + reader), "illegal");
+    EXPECT_THAT(judged(writer + "0 :ok :write 2\n\ufeff0" + reader),
+                no_verdict("line 5 has the byte order mark"));
+}
+
+TEST(JudgeHistory, ANewProcessAfterInfoIsNoJoint) {
+    const std::string first = done(0, "write", "0") + done(0, "write", "1") +
+                              "{:process 0 :type :invoke :f :write :value 2}\n";
+    const std::string second = done(1, "read", "1") + done(1, "read", "2");
+    EXPECT_EQ(judged(first + "{:process 0 :type :info :f :write}\n" + second), "ok");
+    EXPECT_THAT(judged(first + second), no_verdict("joined")) << "a killed client's file ends so";
+}
+
+TEST(JudgeHistory, OnlyWhatIsJudgedMustBeUtf8) {
+    EXPECT_EQ(
+        judged("; Z\xfcrich\n" + done(0, "write", "1", ":error \"\xfc\"") + done(0, "read", "1")),
+        "ok");
+    EXPECT_EQ(judged(log_ending_with("Z\xfcrich\n1 :ok :read 12\n")), "ok");
+    for (const char* value : {"\"Z\xfcrich\"", "1\xa0", "[\"\xfc\"]"}) {
+        EXPECT_THAT(judged(write_then_read("1", value)),
+                    AllOf(refused("line 4"), refused("iconv")));
+    }
 }
 
 }  // namespace
