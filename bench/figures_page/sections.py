@@ -216,8 +216,10 @@ def compare(results: Throughput, rounds: Rounds, origin: str) -> Section:
         "Wavetank is faster than libraft with large values, probably because libraft 0.15 "
         "computes its checksums one byte at a time. Wavetank tends to be slower if the client "
         "sends only one write at a time, because such a write consists mostly of system calls. "
-        "Each sync puts Wavetank's thread to sleep twice, while libraft uses the kernel's "
-        "asynchronous writes. This difference is largest when many servers share few processors."]
+        "For each write, a follower of Wavetank sleeps once for the message, and twice in its "
+        "sync. One of libraft sleeps only twice, because a kernel thread finishes its asynchronous "
+        "write; the column CPU does not include that thread. This difference is largest when many "
+        "servers share few processors."]
     for cells in tables_of(results):
         blocks += [caption(cells), ratio_table(results, cells, others)]
     blocks += ["The systems that Wavetank is compared with were set up like this:",

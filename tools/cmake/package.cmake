@@ -87,7 +87,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 string(JOIN ", " CPACK_DEBIAN_PACKAGE_DEPENDS
     libboost-context-dev libboost-program-options-dev libfmt-dev libisal-dev libprotobuf-dev
     libpugixml-dev libsqlite3-dev libssl-dev libxxhash-dev openssl)
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "bash-completion, cmake, g++, make")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "bash-completion, cmake, g++, gnuplot-nox, make")
 # A host has one of the two packages. `wavetank` is not split, because scripts install it alone.
 foreach(relation CONFLICTS PROVIDES REPLACES)
     set(CPACK_DEBIAN_PACKAGE_${relation} wavetank-server)
