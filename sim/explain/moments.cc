@@ -70,7 +70,7 @@ std::string Course::words_of_links_in(uint64_t event) const {
     return changes == link_changes.end() ? "" : words_of_links(changes->second);
 }
 
-// A random fault is logged up to a nanosecond late (sim/fault/fault_log.h).
+// A random fault is listed up to a nanosecond late (sim/fault/drawn_faults.h).
 void Moments::on_event(uint64_t number, Instant at) {
     std::erase_if(untold_, [&](const ProvedFaults::Fault& fault) {
         if (!fault.label.empty()) return true;

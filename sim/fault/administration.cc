@@ -82,7 +82,8 @@ void Faults::refuse_change(const std::string& why) {
     tell(FaultKind::Request, "no membership change is requested: " + why, {});
 }
 
-void Faults::carry_out(const ChangeMembership& change) {
+void Faults::act(const ChangeMembership& change) {
+    is_change_accepted_ = false;
     const auto leader = current_leader(world_);
     if (!leader) {
         trace({FaultEvent::NobodyChangesMembers}, "no leader could change the members");
@@ -107,12 +108,17 @@ void Faults::carry_out(const ChangeMembership& change) {
         }
     }
     // The leader may not know yet that a disk was swapped, so it cannot refuse this itself.
-    if (health_.any_incomplete_swap() && !health_.may_ask_for(Configuration(next))) {
+    const auto awaits_vote = [&](ServerId id) {
+        const bool must_vote = now.is_voter(id) || holds(next.voters, id);
+        return must_vote && id.value() <= world_.servers() &&
+               health_.has_incomplete_swap(id.value() - 1);
+    };
+    if (std::ranges::any_of(now.all(), awaits_vote) && !health_.may_ask_for(Configuration(next))) {
         report(change.may_be_nobody,
                "this change needs a server that has no vote yet after swap_disk");
         return;
     }
-    ask_for(next);
+    is_change_accepted_ = ask_for(next);
 }
 
 // A server without an intact disk starts with an empty one, if it can.
@@ -177,14 +183,11 @@ bool Faults::ask_for(const MembersRequest& wanted) {
     if (request == 0) return false;
     const ClientReply* answer = world_.answer_to(request);
     const bool accepted = answer == nullptr || answer->status == ReplyStatus::Ok;
-    log(ChangeMembership{.set = wanted.members,
-                         .may_be_nobody = true,
-                         .witnesses = witnesses_among(wanted.members)});
     if (accepted) health_.asked_for(*leader, Configuration(wanted.members));
     return accepted;
 }
 
-void Faults::carry_out(const TransferLeadership& transfer) {
+void Faults::act(const TransferLeadership& transfer) {
     early_transfer_.reset();
     const auto leader = current_leader(world_);
     if (!leader) {
@@ -215,9 +218,9 @@ void Faults::repeat_early_transfer() {
     requests_.repeat_last_transfer(early->leader, encode(TransferRequest{early->to}));
 }
 
-void Faults::carry_out(const TakeSnapshot& snapshot) {
+void Faults::act(const TakeSnapshot& snapshot) {
     const auto targets = resolve(snapshot.target);
-    trace({FaultEvent::TakeSnapshot}, "snapshots requested from", targets);
+    trace_step({FaultEvent::TakeSnapshot}, "snapshots requested from", targets);
     bool any = false;
     for (const uint32_t position : targets) any |= world_.take_snapshot(position);
     if (!any) report(snapshot.target, "none of these servers runs");

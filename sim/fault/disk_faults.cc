@@ -1,6 +1,5 @@
 // Disk faults: stalls, errors, damage, older copies and lost disks, and how the operator handles
 // them.
-#include "sim/fault/fault_log.h"
 #include "sim/fault/faults.h"
 
 namespace wavetank {
@@ -15,9 +14,9 @@ bool lasts(DiskChangeKind kind, const Capabilities& capabilities) {
 
 }  // namespace
 
-void Faults::carry_out(const WipeDisk& wipe) {
+void Faults::act(const WipeDisk& wipe) {
     const auto targets = resolve(wipe.target);
-    trace({FaultEvent::WipeDisk}, "disk emptied on", targets);
+    trace_step({FaultEvent::WipeDisk}, "disk emptied on", targets);
     const std::vector<bool> members = members_that_count(world_);
     bool any = false;
     for (const uint32_t position : targets) {
@@ -32,24 +31,24 @@ void Faults::carry_out(const WipeDisk& wipe) {
     }
 }
 
-void Faults::carry_out(const StallDisk& stall) {
+void Faults::act(const StallDisk& stall) {
     const auto targets = resolve(stall.target);
-    trace({FaultEvent::StallDisk}, "disk hangs on", targets);
+    trace_step({FaultEvent::StallDisk}, "disk hangs on", targets);
     Ongoing stalls;
     for (const uint32_t position : targets) stalls.push_back(ongoing_.stall_disk(position));
     end_after(stall.release_after, std::move(stalls));
 }
 
-void Faults::carry_out(const ReleaseDisk& release) {
+void Faults::act(const ReleaseDisk& release) {
     bool any = false;
     for (const uint32_t position : resolve(release.target)) any |= ongoing_.release_disk(position);
     if (!any) report(release.target, "none of these disks hangs");
 }
 
-void Faults::carry_out(const ChangeDisk& change) {
+void Faults::act(const ChangeDisk& change) {
     const auto targets = resolve(change.target);
-    trace({FaultEvent::ChangeDisk, static_cast<uint64_t>(change.change.kind)},
-          facts_of(change.change.kind).words, targets);
+    trace_step({FaultEvent::ChangeDisk, static_cast<uint64_t>(change.change.kind)},
+               facts_of(change.change.kind).words, targets);
     DiskChange what = change.change;
     if (what.kind == DiskChangeKind::Clone) {
         const auto from = resolve(change.from);
@@ -61,11 +60,16 @@ void Faults::carry_out(const ChangeDisk& change) {
     Ongoing disturbances;
     for (const uint32_t position : targets) {
         any |= mends ? ongoing_.mend_disk(position) : can_change(position, what);
-        if (mends) continue;
+        if (mends || !can_change(position, what)) continue;
+        disks_changed_ = true;
         if (lasts(what.kind, world_.node(position).capabilities())) {
-            disturbances.push_back(disturb_disk(position, what));
+            disturbances.push_back(ongoing_.disturb_disk(position, what));
         } else if (const auto error = change_disk(position, what)) {
-            if (problem_.empty()) problem_ = error->message;
+            if (change.target.may_be_nobody) {
+                report(true, error->message);
+            } else if (problem_.empty()) {
+                problem_ = error->message;
+            }
         }
     }
     if (!any) {
@@ -84,12 +88,6 @@ bool Faults::can_change(uint32_t position, const DiskChange& change) const {
     return world_.node(position).capabilities().has_files || !needs_sqlite(change);
 }
 
-OngoingFaults::Fault Faults::disturb_disk(uint32_t position, const DiskChange& change) {
-    if (!can_change(position, change)) return {};
-    disks_changed_ = true;
-    return ongoing_.disturb_disk(position, change);
-}
-
 std::optional<Error> Faults::change_disk(uint32_t position, const DiskChange& change) {
     if (!can_change(position, change)) return std::nullopt;
     disks_changed_ = true;
@@ -98,19 +96,18 @@ std::optional<Error> Faults::change_disk(uint32_t position, const DiskChange& ch
         return std::nullopt;
     }
     if (auto error = world_.change_disk(position, change)) return error;
-    log(ChangeDisk{change, target_of({position}), target_of({change.from}), {}});
     if (facts_of(change.kind).may_damage) health_.tampered(position);
     return std::nullopt;
 }
 
-void Faults::carry_out(const ReplaceServer& replace) {
+void Faults::act(const ReplaceServer& replace) {
     const auto targets = resolve(replace.target);
-    trace({FaultEvent::ReplaceServer}, "the operator replaces", targets);
+    trace_step({FaultEvent::ReplaceServer}, "the operator replaces", targets);
     disks_changed_ = true;
     for (const uint32_t position : targets) replacements_.begin(position);
 }
 
-void Faults::carry_out(const SwapDisk& swap) {
+void Faults::act(const SwapDisk& swap) {
     for (const uint32_t position : resolve(swap.target)) {
         const MemoryStorage& now = world_.node(position).storage();
         const MemoryStorage& copy = world_.node(position).saved_storage();
@@ -134,8 +131,6 @@ void Faults::carry_out(const SwapDisk& swap) {
 }
 
 void Faults::swap_disk(uint32_t position, bool by_copy, bool create) {
-    log(SwapDisk{target_of({position}), by_copy, create});
-    FaultLog* const fault_log = log_to(nullptr);
     health_.swapped(position);
     world_.crash(position);
     if (by_copy) {
@@ -144,7 +139,6 @@ void Faults::swap_disk(uint32_t position, bool by_copy, bool create) {
         world_.wipe(position, create);
     }
     try_disk(position);
-    log_to(fault_log);
 }
 
 void Faults::start_new_cluster() {
@@ -153,15 +147,13 @@ void Faults::start_new_cluster() {
     for (const uint32_t position : all()) ongoing_.restart(position);
 }
 
-void Faults::try_disk(uint32_t position) {
+void Faults::try_disk(uint32_t position, const std::function<void(const Action&)>& take) {
     if (ongoing_.keep_down(position)) return;
-    if (!health_.sound(position) && world_.node(position).running()) {
-        log(Crash{target_of({position}), CrashMoment::Now, {}});
-        world_.crash(position);
-    }
-    if (!world_.node(position).running()) log(Restart{target_of({position}), {}});
-    world_.start(position);
-    if (world_.node(position).disk_state() != DiskState::Sound) replacements_.begin(position);
+    const Node& node = world_.node(position);
+    const Target target = target_of({position});
+    if (!health_.sound(position) && node.running()) take(Crash{target});
+    if (!node.running()) take(Restart{target});
+    if (node.disk_state() != DiskState::Sound) take(ReplaceServer{target});
 }
 
 // Restarts all servers whose disks may be damaged, so that the damage is found now, and those of a

@@ -61,11 +61,8 @@ bool DiskHealth::complete(uint32_t position) const {
     return disk.hard_state().joined && std::ranges::all_of(swapped_[position], is_back);
 }
 
-bool DiskHealth::any_incomplete_swap() const {
-    for (uint32_t i = 0; i < world_.servers(); ++i) {
-        if (!swapped_[i].empty() && !complete(i)) return true;
-    }
-    return false;
+bool DiskHealth::has_incomplete_swap(uint32_t position) const {
+    return !swapped_[position].empty() && !complete(position);
 }
 
 bool DiskHealth::counts(uint32_t position) const {

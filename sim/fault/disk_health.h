@@ -45,8 +45,8 @@ class DiskHealth {
     // To be called before the server starts with an older copy of its disk, or an empty disk. It
     // does not count until it has its vote and its log again.
     void swapped(uint32_t position);
-    // True if such a server does not count yet.
-    bool any_incomplete_swap() const;
+    // True if this is such a server, and it does not count yet.
+    bool has_incomplete_swap(uint32_t position) const;
     // True if no disk was damaged, lost or replaced in the whole run.
     bool untouched() const;
 

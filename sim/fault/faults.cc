@@ -5,9 +5,9 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 #include "core/base/check.h"
-#include "sim/fault/fault_log.h"
 
 namespace wavetank {
 namespace {
@@ -32,17 +32,46 @@ std::string in_words(const std::vector<uint32_t>& positions) {
     return noun + list_of(positions);
 }
 
-// The same partition with the servers that were drawn for it.
-Partition drawn(Partition partition, const std::vector<uint32_t>& targets) {
-    if (partition.shape == PartitionShape::Halves) partition.shape = PartitionShape::Split;
-    partition.target = target_of(targets);
-    return partition;
-}
-
 }  // namespace
 
-void Faults::log(Action action) {
-    if (ongoing_.log() != nullptr) ongoing_.log()->begin(world_.now(), std::move(action));
+void Faults::carry_out(const Action& action) {
+    std::visit(
+        [this](const auto& kind) {
+            constexpr bool kIsOfFaults = requires {
+                act(kind);
+            };
+            CHECK(kIsOfFaults);
+            if constexpr (kIsOfFaults) act(kind);
+        },
+        action);
+}
+
+// A random fault may begin during the action of a step, or during another one.
+EndOfFault Faults::without_step(const std::function<void()>& what) {
+    std::vector<EndOfFault> ends;
+    std::vector<EndOfFault>* const outer = std::exchange(ends_, &ends);
+    Actor* const actor = std::exchange(actor_, nullptr);
+    std::string problem = problem_;
+    what();
+    problem_ = std::move(problem);
+    actor_ = actor;
+    ends_ = outer;
+    return end_of_all(std::move(ends));
+}
+
+EndOfFault Faults::begin(const Action& action) {
+    return without_step([&] { carry_out(action); });
+}
+
+Faults::LinksCut Faults::draw_partition(const Partition& partition) {
+    LinksCut cut;
+    without_step([&] { cut = links_cut_by(partition); });
+    return cut;
+}
+
+std::vector<uint32_t> Faults::draw_servers(std::vector<uint32_t> from, std::size_t count) {
+    without_step([&] { from = draw(from, count); });
+    return from;
 }
 
 std::vector<uint32_t> Faults::all() const {
@@ -85,6 +114,7 @@ std::vector<uint32_t> Faults::draw(std::vector<uint32_t> from, std::size_t count
 }
 
 void Faults::report(bool allowed, const std::string& what, const char* advice) {
+    if (!is_step()) return;
     if (allowed) {
         if (!allowed_problem_.empty()) return;
         tell(FaultKind::Request, "may_be_nobody: " + what, {});
@@ -177,12 +207,12 @@ void Faults::trace(Noted noted, const char* what, const std::vector<uint32_t>& t
          targets.empty() ? TraceTopic::NoTarget : TraceTopic::None);
 }
 
-void Faults::carry_out(const Crash& crash) {
+void Faults::act(const Crash& crash) {
     const auto targets = resolve(crash.target);
     if (crash.moment == CrashMoment::Now) {
-        trace({FaultEvent::Crash}, "crash of", targets);
+        trace_step({FaultEvent::Crash}, "crash of", targets);
     } else {
-        trace({FaultEvent::CrashAtEvent}, "crash at the next event of", targets);
+        trace_step({FaultEvent::CrashAtEvent}, "crash at the next event of", targets);
     }
     Ongoing crashes;
     for (const uint32_t position : targets) {
@@ -193,14 +223,24 @@ void Faults::carry_out(const Crash& crash) {
     end_after(crash.restart_after, std::move(crashes));
 }
 
-void Faults::end_after(std::optional<Duration> span, Ongoing faults) {
-    if (!span) return;
-    agenda_.at(world_.now() + *span, [this, faults = std::move(faults)] {
-        for (const OngoingFaults::Fault& fault : faults) ongoing_.end(fault);
-    });
+EndOfFault Faults::ending(Ongoing faults) {
+    return [this, faults = std::move(faults)] {
+        bool any = false;
+        for (const OngoingFaults::Fault& fault : faults) any |= ongoing_.end(fault);
+        return any;
+    };
 }
 
-void Faults::carry_out(const Restart& restart) {
+void Faults::end_after(std::optional<Duration> span, Ongoing faults) {
+    end_after(span, ending(std::move(faults)));
+}
+
+void Faults::end_after(std::optional<Duration> span, EndOfFault end) {
+    if (!is_step()) return ends_->push_back(std::move(end));
+    if (span) agenda_.at(world_.now() + *span, std::move(end));
+}
+
+void Faults::act(const Restart& restart) {
     bool any = false;
     for (const uint32_t position : resolve(restart.target)) {
         Node& node = world_.node(position);
@@ -210,7 +250,7 @@ void Faults::carry_out(const Restart& restart) {
     if (!any) report(restart.target, "none of these servers is down");
 }
 
-void Faults::carry_out(const Pause& pause) {
+void Faults::act(const Pause& pause) {
     Ongoing pauses;
     for (const uint32_t position : resolve(pause.target)) {
         pauses.push_back(ongoing_.pause(position));
@@ -219,7 +259,7 @@ void Faults::carry_out(const Pause& pause) {
     end_after(pause.resume_after, std::move(pauses));
 }
 
-void Faults::carry_out(const Resume& resume) {
+void Faults::act(const Resume& resume) {
     bool any = false;
     for (const uint32_t position : resolve(resume.target)) any |= ongoing_.resume(position);
     if (!any) report(resume.target, "none of these servers is paused");
@@ -330,45 +370,41 @@ Faults::LinksCut Faults::links_cut_by(const Partition& partition) {
     return {links, sides + (partition.cut_clients ? ", also from clients" : ""), targets};
 }
 
-void Faults::carry_out(const Partition& partition) {
-    std::function<void()> end = start_partition(partition);
-    if (partition.heal_after) agenda_.at(world_.now() + *partition.heal_after, std::move(end));
-}
-
-std::function<void()> Faults::start_partition(const Partition& partition) {
-    static constexpr const char* kNames[] = {"isolate", "split",  "halves", "mute",
-                                             "deaf",    "bridge", "ring",   "random cuts"};
-    const auto [links, sides, targets] = links_cut_by(partition);
+void Faults::act(const Partition& partition) {
+    const LinksCut cut = links_cut_by(partition);
     const bool has_target = partition.shape != PartitionShape::Halves &&
                             partition.shape != PartitionShape::Ring &&
                             partition.shape != PartitionShape::Random;
-    if (links.empty() && has_target) {
+    if (cut.links.empty() && has_target) {
         report(partition.target, "there is no link that this could cut");
-    } else if (links.empty() && partition.shape != PartitionShape::Random) {
+    } else if (cut.links.empty() && partition.shape != PartitionShape::Random) {
         problem_ = "there are too few servers for this partition";
     }
-    world_.note(links.size());
     Ongoing cuts;
+    for (const Network::Direction& link : cut.links) cuts.push_back(ongoing_.cut(link));
+    const EndOfFault end = ending(std::move(cuts));
+    end_after(partition.heal_after, is_step() ? announce(partition.shape, cut, end) : end);
+}
+
+EndOfFault Faults::announce(PartitionShape shape, const LinksCut& cut, EndOfFault end) {
+    static constexpr const char* kNames[] = {"isolate", "split",  "halves", "mute",
+                                             "deaf",    "bridge", "ring",   "random cuts"};
+    const auto& [links, sides, targets] = cut;
+    world_.note(links.size());
     std::vector<uint32_t> ends;
-    FaultLog* const log = targets.empty() ? nullptr : log_to(nullptr);
     for (const Network::Direction& link : links) {
-        cuts.push_back(ongoing_.cut(link));
         if (link.from < world_.servers()) ends.push_back(link.from);
-    }
-    if (log != nullptr) {
-        log_to(log);
-        log->begin(world_.now(), drawn(partition, targets), cuts.empty() ? 0 : cuts[0].number);
     }
     std::sort(ends.begin(), ends.end());
     ends.erase(std::unique(ends.begin(), ends.end()), ends.end());
-    const auto shape = static_cast<std::size_t>(partition.shape);
-    note({FaultEvent::Partition, shape}, ends);
-    tell(FaultKind::Network, kNames[shape] + sides, targets.empty() ? ends : targets,
+    const auto number = static_cast<std::size_t>(shape);
+    note({FaultEvent::Partition, number}, ends);
+    tell(FaultKind::Network, kNames[number] + sides, targets.empty() ? ends : targets,
          targets.empty() && ends.empty() ? TraceTopic::NoTarget : TraceTopic::None);
-    return [this, cuts = std::move(cuts)] {
-        bool any = false;
-        for (const OngoingFaults::Fault& cut : cuts) any |= ongoing_.end(cut);
+    return [this, end = std::move(end)] {
+        const bool any = end();
         if (any) trace({FaultEvent::PartitionEnds}, "end of a partition");
+        return any;
     };
 }
 
@@ -391,17 +427,19 @@ bool Faults::change_link(Network::Direction link, const ChangeLinks& change, Ong
     return false;
 }
 
-void Faults::carry_out(const ChangeLinks& change) {
+void Faults::act(const ChangeLinks& change) {
     const auto from = resolve(change.from);
     const auto to = resolve(change.to);
     static constexpr const char* kNames[] = {"cut", "restored", "clogged", "released",
                                              "of another quality"};
-    note({FaultEvent::ChangeLinks}, from);
     const auto kind = static_cast<std::size_t>(change.change);
-    tell(FaultKind::Network,
-         fmt::format("links from{} to{}{} are {}", list_of(from), list_of(to),
-                     change.both_ways ? " and back" : "", kNames[kind]),
-         to);
+    if (is_step()) {
+        note({FaultEvent::ChangeLinks}, from);
+        tell(FaultKind::Network,
+             fmt::format("links from{} to{}{} are {}", list_of(from), list_of(to),
+                         change.both_ways ? " and back" : "", kNames[kind]),
+             to);
+    }
     bool any_link = false;
     bool any_change = false;
     Ongoing begun;
@@ -421,13 +459,13 @@ void Faults::carry_out(const ChangeLinks& change) {
                                                   : "none of these links is clogged");
 }
 
-void Faults::carry_out(const HealNetwork&) {
+void Faults::act(const HealNetwork&) {
     trace({FaultEvent::HealNetwork}, "the network heals");
     ongoing_.heal_links();
 }
 
 void Faults::end_all() {
-    carry_out(HealNetwork{});
+    act(HealNetwork{});
     world_.network().plan({});
     world_.hold_ups().reset();
     const auto calm = [this](Network::Direction link) {
@@ -453,7 +491,14 @@ void Faults::end_all() {
         } else {
             ongoing_.forget_crashes(position);
         }
+        const Node& node = world_.node(position);
+        CHECK(!node.paused());
+        CHECK(!node.marked_for_crash());
+        CHECK(!node.disk_stalled());
+        CHECK(!node.clock().frozen());
     }
+    CHECK(world_.network().is_whole());
+    CHECK(world_.network().undisturbed());
     if (disks_changed_) replacements_.look_after_all();
 }
 

@@ -12,6 +12,7 @@
 #include "core/env/administration.h"
 #include "sim/fault/campaigns.h"
 #include "sim/fault/disk_health.h"
+#include "sim/fault/drawn_faults.h"
 #include "sim/fault/fault.h"
 #include "sim/fault/fault_probes.h"
 #include "sim/fault/ongoing_faults.h"
@@ -34,24 +35,11 @@ class Faults {
           replacements_(world, agenda, health_, *this),
           ongoing_(world) {}
 
-    void carry_out(const Crash& crash);
-    void carry_out(const Restart& restart);
-    void carry_out(const Pause& pause);
-    void carry_out(const Resume& resume);
-    void carry_out(const Partition& partition);
-    void carry_out(const ChangeLinks& change);
-    void carry_out(const HealNetwork&);
-    void carry_out(const ChangeClock& change);
-    void carry_out(const ChangeMembership& change);
-    void carry_out(const TransferLeadership& transfer);
-    void carry_out(const StartCampaign& campaign);
-    void carry_out(const TakeSnapshot& snapshot);
-    void carry_out(const WipeDisk& wipe);
-    void carry_out(const StallDisk& stall);
-    void carry_out(const ReleaseDisk& release);
-    void carry_out(const ChangeDisk& change);
-    void carry_out(const SwapDisk& swap);
-    void carry_out(const ReplaceServer& replace);
+    // Requires a fault, a repair or an admin request. A fault ends after the time that it names.
+    void carry_out(const Action& action);
+    // The same for what is no step. A fault lasts until the result is called. Only the effects are
+    // in the digest and the trace, and nothing is a problem().
+    EndOfFault begin(const Action& action);
     // Describes why the last action was not possible, unless its target allows that: too few
     // servers were selected, the action has no effect on them, or there is no leader. Empty if
     // there was no problem.
@@ -79,29 +67,20 @@ class Faults {
     // had not committed an entry of its own term yet, and has committed one now.
     void repeat_early_transfer();
 
-    // From now on, `log` receives what these functions do; null: nobody does. Returns the former
-    // one.
-    FaultLog* log_to(FaultLog* log) { return ongoing_.log_to(log); }
-    // For faults that do not go through these functions.
-    void log(Action action);
-
     const DiskHealth& health() const { return health_; }
     Campaigns& campaigns() { return campaigns_; }
+    DrawnFaults& drawn() { return drawn_; }
     OngoingFaults& ongoing() { return ongoing_; }
     FaultProbes& probes() { return probes_; }
-    std::optional<Error> change_disk(uint32_t position, const DiskChange& change);
-    // The same for faults that a Mend ends (Fail, Fill, Slow). The result can be used to end this
-    // fault alone.
-    OngoingFaults::Fault disturb_disk(uint32_t position, const DiskChange& change);
-    // Restarts the server with the copy of its disk that was saved last, or with an empty disk.
-    // Nobody replaces it. Requires health().may_swap().
-    void swap_disk(uint32_t position, bool by_copy, bool create = false);
     // Starts all servers after World::begin_cluster.
     void start_new_cluster();
     // Starts the server if it is down, or restarts it if its disk may be damaged. If the disk is
     // damaged, the operator replaces the server. Does nothing while another crash keeps the server
     // down.
-    void try_disk(uint32_t position);
+    void try_disk(uint32_t position) {
+        try_disk(position, [this](const Action& action) { begin(action); });
+    }
+    void try_disk(uint32_t position, const std::function<void(const Action&)>& take);
     void set_operator_pause(Duration pause) { replacements_.set_pause(pause); }
     // True while the operator replaces a server.
     bool replacing() const { return replacements_.under_way(); }
@@ -113,6 +92,8 @@ class Faults {
     // The same for an operator who has read the configuration before, when its index was
     // `wanted.expected`.
     bool ask_for(const MembersRequest& wanted);
+    // What ask_for has returned for the last ChangeMembership; false if it was not called.
+    bool is_change_accepted() const { return is_change_accepted_; }
 
     // What of this change the leader does not support (Capabilities); empty if there is nothing.
     // Requires a leader.
@@ -121,27 +102,21 @@ class Faults {
     void note_unsupported(std::string what) { unsupported_ = std::move(what); }
     const std::string& unsupported() const { return unsupported_; }
 
-    // Cuts links. Calling the result restores them, unless they were restored meanwhile.
-    std::function<void()> start_partition(const Partition& partition);
-    // Lets the clock jump back and forth. Calling the result ends this, with the clock back at its
-    // normal time. Requires every > 0.
-    struct Jumps {
-        Duration by;
-        Duration every;
+    // These two draw for the nemesis.
+    struct LinksCut {
+        std::vector<Network::Direction> links;
+        std::string sides;              // for the trace, for example " 1 2 | 3 4 5"
+        std::vector<uint32_t> targets;  // empty for a bridge, a ring and random links
     };
-    std::function<void()> strobe_clock(uint32_t position, Jumps jumps);
+    LinksCut draw_partition(const Partition& partition);
+    std::vector<uint32_t> draw_servers(std::vector<uint32_t> from, std::size_t count);
+    // Adds a partition that has begun to the digest and the trace. The result does so for its end.
+    EndOfFault announce(PartitionShape shape, const LinksCut& cut, EndOfFault end);
 
     // The positions of the selected servers, in ascending order unless drawn. If there is none,
     // problem() says so.
     std::vector<uint32_t> resolve(const Target& target);
-    // `count` different elements of `from`, in random order.
-    std::vector<uint32_t> draw(std::vector<uint32_t> from, std::size_t count);
 
-    // Prepares a server that will be added to the cluster.
-    void set_up(uint32_t position);
-    // Makes a server that will be added a witness, or an ordinary server again. If that changes its
-    // priority, it restarts, as a real server must.
-    void set_witness(uint32_t position, bool witness);
     // The voters that are witnesses now.
     std::vector<ServerId> witnesses_among(const Configuration::Members& members) const;
 
@@ -159,14 +134,40 @@ class Faults {
     void start_members();
 
  private:
+    void act(const Crash& crash);
+    void act(const Restart& restart);
+    void act(const Pause& pause);
+    void act(const Resume& resume);
+    void act(const Partition& partition);
+    void act(const ChangeLinks& change);
+    void act(const HealNetwork&);
+    void act(const ChangeClock& change);
+    void act(const ChangeMembership& change);
+    void act(const TransferLeadership& transfer);
+    void act(const StartCampaign& campaign);
+    void act(const TakeSnapshot& snapshot);
+    void act(const WipeDisk& wipe);
+    void act(const StallDisk& stall);
+    void act(const ReleaseDisk& release);
+    void act(const ChangeDisk& change);
+    void act(const SwapDisk& swap);
+    void act(const ReplaceServer& replace);
+    // Calls `what`, which is no part of a step. Returns the end of what it has begun.
+    EndOfFault without_step(const std::function<void()>& what);
     using Links = std::vector<Network::Direction>;
-    struct LinksCut {
-        Links links;
-        std::string sides;              // for the trace, for example " 1 2 | 3 4 5"
-        std::vector<uint32_t> targets;  // empty for a bridge, a ring and random links
-    };
     LinksCut links_cut_by(const Partition& partition);
     std::vector<uint32_t> servers_of(const Target& target);
+    // `count` different elements of `from`, in random order.
+    std::vector<uint32_t> draw(std::vector<uint32_t> from, std::size_t count);
+    std::optional<Error> change_disk(uint32_t position, const DiskChange& change);
+    // Restarts the server with the copy of its disk that was saved last, or with an empty disk.
+    // Nobody replaces it. Requires health().may_swap().
+    void swap_disk(uint32_t position, bool by_copy, bool create);
+    // Prepares a server that will be added to the cluster.
+    void set_up(uint32_t position);
+    // Makes a server that will be added a witness, or an ordinary server again. If that changes its
+    // priority, it restarts, as a real server must.
+    void set_witness(uint32_t position, bool witness);
     std::string acting_step() const { return actor_ != nullptr ? actor_->step : ""; }
     void refuse_change(const std::string& why);
     // Stores the problem with an advice, unless there is already one. If the scenario allows it,
@@ -184,6 +185,8 @@ class Faults {
     bool change_link(Network::Direction link, const ChangeLinks& change, Ongoing* begun);
     // Ends these faults after this time. Without a time they last until another action ends them.
     void end_after(std::optional<Duration> span, Ongoing faults);
+    void end_after(std::optional<Duration> span, EndOfFault end);
+    EndOfFault ending(Ongoing faults);
     void add_both(Links& links, uint32_t a, uint32_t b) const;
     void add_clients(Links& links, uint32_t server, bool to_server, bool from_server) const;
     LinksCut bridge(const std::vector<uint32_t>& targets);
@@ -202,8 +205,12 @@ class Faults {
     void end_clock_faults();
     void end_disk_faults();
     void jump(std::size_t strobe);
-    void end_strobe(std::size_t strobe);
-    uint64_t bits(ChanceKind kind) { return world_.chance().draw(kind, 0, ordinal_++); }
+    bool end_strobe(std::size_t strobe);
+    bool is_step() const { return ends_ == nullptr; }
+    // The nemesis counts its own draws, so that the others are the same without it.
+    uint64_t bits(ChanceKind kind) {
+        return world_.chance().draw(kind, 0, is_step() ? ordinal_++ : drawn_ordinal_++);
+    }
     // Events for the digest of the run, as numbers. New ones must be added at the end.
     enum class FaultEvent : uint64_t {
         Crash,
@@ -235,6 +242,10 @@ class Faults {
               TraceTopic topic = TraceTopic::None);
     // Adds the event and its targets to the digest, and writes `what` and the targets to the trace.
     void trace(Noted noted, const char* what, const std::vector<uint32_t>& targets);
+    // The same, but only for a step.
+    void trace_step(Noted noted, const char* what, const std::vector<uint32_t>& targets) {
+        if (is_step()) trace(noted, what, targets);
+    }
     // For events without targets.
     void trace(Noted noted, const char* what) {
         note(noted, {});
@@ -246,13 +257,16 @@ class Faults {
     DiskHealth health_;
     Replacements replacements_;
     uint64_t ordinal_ = 0;
+    uint64_t drawn_ordinal_ = 0;
+    std::vector<EndOfFault>* ends_ = nullptr;  // during without_step
+    DrawnFaults drawn_{world_, *this};
     OngoingFaults ongoing_;
     FaultProbes probes_{world_, ongoing_};
     Campaigns campaigns_{world_, agenda_, ongoing_};
 
     struct Strobe {
         uint32_t position;
-        Jumps jumps;
+        ChangeClock::Strobe jumps;
         bool forth = false;  // the clock is ahead by jumps.by
         bool over = false;
     };
@@ -267,6 +281,7 @@ class Faults {
     std::string problem_;
     std::string allowed_problem_;
     std::string unsupported_;
+    bool is_change_accepted_ = false;
     bool disks_changed_ = false;  // true if any disk was changed in this run
 };
 

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "core/base/sometimes.h"
-#include "sim/fault/fault_log.h"
 
 namespace wavetank {
 
@@ -118,6 +117,7 @@ bool MembershipChanges::strike(const std::vector<bool>& working) {
     // It is out of date, and must change nothing.
     const LogIndex index = world_.node(*leader).facts().members_index;
     if (const auto late = std::exchange(late_, std::nullopt); late && late->expected < index) {
+        write_down(*late);
         world_.ask(*leader, RequestKind::ChangeMembers, encode(*late));
         return false;
     }
@@ -129,20 +129,46 @@ bool MembershipChanges::strike(const std::vector<bool>& working) {
     if (keep_majority_ && !majority_among(change.members, working)) return false;
     if (!faults_.health().may_ask_for(change.members)) return false;
     if (!fits_open_changes(change, now)) return false;
+    ChangeMembership action = action_for(change.members.members());
     if (change.joins) {
-        faults_.set_witness(*change.joins, change.as_witness);
+        const ServerId id = world_.node(*change.joins).id();
+        std::erase(action.witnesses, id);
+        if (change.as_witness) action.witnesses.push_back(id);
         prepare(*change.joins);
     }
     const MembersRequest second{index, now.members()};
-    if (!faults_.ask_for(change.members.members())) return false;
+    faults_.drawn().inject(action);
+    if (!faults_.is_change_accepted()) return false;
     accepted_ = change.members;
     joins_ = change.joins;
     // A second operator has read the configuration at the same time, and requests the old members.
-    if (below(bits(), 4) == 0) faults_.ask_for(second);
+    if (below(bits(), 4) == 0) {
+        write_down(second);
+        faults_.ask_for(second);
+    }
     if (below(bits(), 8) == 0 && world_.node(*leader).capabilities().guards_admin_requests) {
         late_ = (bits() & 1) != 0 ? second : MembersRequest{index, change.members.members()};
     }
     return true;
+}
+
+ChangeMembership MembershipChanges::action_for(const Configuration::Members& members) const {
+    return {.set = members, .may_be_nobody = true, .witnesses = faults_.witnesses_among(members)};
+}
+
+// A leader refuses a request that is out of date. A step is never out of date, so it asks for the
+// present members instead, unless the leader refuses it anyway because of another change.
+void MembershipChanges::write_down(const MembersRequest& request) {
+    const auto leader = current_leader(world_);
+    if (!leader) return;
+    const Node& node = world_.node(*leader);
+    const ServerFacts facts = node.facts();
+    const bool would_be_accepted = node.capabilities().guards_admin_requests &&
+                                   request.expected != facts.members_index &&
+                                   facts.members_index <= facts.commit && !facts.members.joint();
+    Configuration::Members members = would_be_accepted ? facts.members.members() : request.members;
+    members.outgoing.clear();
+    faults_.drawn().write_down(action_for(members));
 }
 
 // Starts the server that will be added, with its old disk or an empty one. A library keeps the old
@@ -150,8 +176,8 @@ bool MembershipChanges::strike(const std::vector<bool>& working) {
 void MembershipChanges::prepare(uint32_t position) {
     const Target target = target_of({position});
     const auto start = [&] {
-        if (!world_.node(position).running()) faults_.log(Restart{target, {}});
-        world_.start(position);
+        const Node& node = world_.node(position);
+        if (!node.running() || node.marked_for_crash()) faults_.drawn().inject(Restart{target});
     };
     if (!world_.node(position).capabilities().starts_empty) return start();
     const bool anew = (bits() & 1) != 0 || !faults_.health().sound(position);
@@ -159,10 +185,8 @@ void MembershipChanges::prepare(uint32_t position) {
         if (world_.node(position).storage().hard_state().current_term) {
             SOMETIMES("a former member is added with an empty disk");
         }
-        world_.crash(position);
-        world_.wipe(position);
-        faults_.log(Crash{target, CrashMoment::Now, {}});
-        faults_.log(WipeDisk{target});
+        if (world_.node(position).running()) faults_.drawn().inject(Crash{target});
+        faults_.drawn().inject(WipeDisk{target});
     } else if (world_.node(position).storage().hard_state().current_term) {
         SOMETIMES("a former member is added with its old disk");
     }

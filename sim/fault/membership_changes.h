@@ -58,6 +58,8 @@ class MembershipChanges {
     bool a_voter_may_lead(const Change& change) const;
     bool fits_open_changes(const Change& change, const Configuration& now) const;
     void prepare(uint32_t position);
+    ChangeMembership action_for(const Configuration::Members& members) const;
+    void write_down(const MembersRequest& request);
     uint32_t one_of(const std::vector<uint32_t>& positions) {
         return positions[below(bits(), positions.size())];
     }

@@ -9,8 +9,6 @@
 #include <memory>
 #include <utility>
 
-#include "sim/fault/fault_log.h"
-
 namespace wavetank {
 namespace {
 
@@ -54,11 +52,8 @@ void Nemesis::start() {
     if (setup_.crash_at_writes > 0) {
         entry_of_writes();
         world_.set_fate([this](uint32_t position, const Write& write) {
-            FaultLog* const log = faults_.ongoing().log();
-            const std::size_t logged = log != nullptr ? log->size() : 0;
-            const bool dies = !stopped_ && !rests_ && dies_at(position, write);
-            if (log != nullptr) log->move_behind_event(logged);
-            return dies;
+            return !stopped_ && !rests_ &&
+                   drawn_.in_event([&] { return dies_at(position, write); });
         });
     }
     if (!setup_.ambush.never()) entry_of_ambush();
@@ -207,7 +202,8 @@ std::function<void()> Nemesis::begin(NemesisKind kind) {
         case NemesisKind::CrashSeveral: {
             std::vector<uint32_t> everybody;
             for (uint32_t i = 0; i < world_.servers(); ++i) everybody.push_back(i);
-            return begin_crash(faults_.draw(everybody, 1 + below(detail(), world_.servers())));
+            return begin_crash(
+                faults_.draw_servers(everybody, 1 + below(detail(), world_.servers())));
         }
         case NemesisKind::CrashLoop:
             return begin_crash_loop(any_server());
@@ -220,7 +216,7 @@ std::function<void()> Nemesis::begin(NemesisKind kind) {
         case NemesisKind::IsolateLeaders:
             return leader ? begin_isolating_leaders(*leader) : std::function<void()>();
         case NemesisKind::OneWay:
-            return faults_.start_partition(
+            return drawn_.inject_partition(
                 {(detail() & 1) != 0 ? PartitionShape::Mute : PartitionShape::Deaf,
                  {TargetKind::Servers, {world_.node(any_server()).id()}, 1},
                  false});
@@ -237,7 +233,8 @@ std::function<void()> Nemesis::begin(NemesisKind kind) {
         case NemesisKind::ClockDrift:
             return begin_clock(false);
         case NemesisKind::ClockFreeze:
-            return until_ended(faults_.ongoing().freeze_clock(any_server()));
+            return drawn_.inject(ChangeClock{.target = target_of({any_server()}),
+                                             .freeze_for = DrawnFaults::kForEver});
         case NemesisKind::ClockStrobe:
             return begin_strobe();
         case NemesisKind::StallDisk:
@@ -277,8 +274,13 @@ std::function<void()> Nemesis::begin_addition(NemesisKind kind) {
     return {};
 }
 
-std::function<void()> Nemesis::until_ended(const OngoingFaults::Fault& fault) {
-    return [this, fault] { faults_.ongoing().end(fault); };
+std::function<void()> Nemesis::begin_stopping(uint32_t target, const Action& action) {
+    if (!may_stop({target})) return {};
+    ++stopping_[target];
+    return [this, target, end = drawn_.inject(action)] {
+        --stopping_[target];
+        end();
+    };
 }
 
 // A server that is marked for crash, or will crash again in a loop, does not count as working.
@@ -306,16 +308,16 @@ std::function<void()> Nemesis::begin_crash(const std::vector<uint32_t>& targets)
     if (!may_stop(targets)) return {};
     // Mostly in the middle of an event, because that finds more bugs.
     const CrashMoment moment = below(detail(), 4) == 0 ? CrashMoment::Now : CrashMoment::AtEvent;
-    std::vector<OngoingFaults::Fault> crashes;
+    std::vector<EndOfFault> crashes;
     for (const uint32_t position : targets) {
         ++stopping_[position];
-        crashes.push_back(faults_.ongoing().crash(position, moment));
+        crashes.push_back(drawn_.inject(Crash{target_of({position}), moment}));
     }
     return [this, targets, crashes] {
         for (std::size_t i = 0; i < targets.size(); ++i) {
             --stopping_[targets[i]];
-            faults_.ongoing().end(crashes[i]);
-            faults_.try_disk(targets[i]);
+            crashes[i]();
+            drawn_.try_disk(targets[i]);
         }
     };
 }
@@ -347,12 +349,12 @@ bool Nemesis::dies_at(uint32_t position, const Write& write) {
         return false;
     }
     ++stopping_[position];
-    const auto crash = faults_.ongoing().crash(position, CrashMoment::AtEvent);
+    const auto crash = drawn_.inject(Crash{target_of({position}), CrashMoment::AtEvent});
     agenda_.at(world_.now() + down, [this, position, crash] {
         --stopping_[position];
         if (stopped_) return;
-        faults_.ongoing().end(crash);
-        faults_.try_disk(position);
+        crash();
+        drawn_.try_disk(position);
     });
     return true;
 }
@@ -369,12 +371,12 @@ std::function<void()> Nemesis::begin_crash_loop(uint32_t target) {
         const bool last = round + 1 == rounds;
         agenda_.at(world_.now() + when, [this, target, down_for, last] {
             if (stopped_) return;
-            const auto crash = faults_.ongoing().crash(target, CrashMoment::Now);
+            const auto crash = drawn_.inject(Crash{target_of({target})});
             agenda_.at(world_.now() + down_for, [this, target, crash, last] {
                 if (last) --stopping_[target];
                 if (stopped_) return;
-                faults_.ongoing().end(crash);
-                faults_.try_disk(target);
+                crash();
+                drawn_.try_disk(target);
             });
         });
         when = when + down_for;
@@ -383,19 +385,14 @@ std::function<void()> Nemesis::begin_crash_loop(uint32_t target) {
 }
 
 std::function<void()> Nemesis::begin_pause(uint32_t target) {
-    if (!may_stop({target})) return {};
-    ++stopping_[target];
-    return [this, target, pause = faults_.ongoing().pause(target)] {
-        --stopping_[target];
-        faults_.ongoing().end(pause);
-    };
+    return begin_stopping(target, Pause{target_of({target})});
 }
 
 std::function<void()> Nemesis::begin_partition() {
     // The server that lags gets entries which the next leader may remove.
     const auto leader = current_leader(world_);
     if (lags_ && leader && leader != lags_ && below(detail(), 4) != 0) {
-        return faults_.start_partition(
+        return drawn_.inject_partition(
             {PartitionShape::Split, target_of({*leader, *lags_}), false});
     }
     const auto shape = static_cast<PartitionShape>(below(detail(), 8));
@@ -403,12 +400,12 @@ std::function<void()> Nemesis::begin_partition() {
                                                            TargetKind::Minority,
                                                            TargetKind::MinorityWithLeader};
     const Target target{kTargets[below(detail(), kTargets.size())], {}, 1};
-    return faults_.start_partition({shape, target, below(detail(), 3) == 0});
+    return drawn_.inject_partition({shape, target, below(detail(), 3) == 0});
 }
 
 std::function<void()> Nemesis::isolate(uint32_t target, bool cut_clients) {
     const Target alone{TargetKind::Servers, {world_.node(target).id()}, 1};
-    return faults_.start_partition({PartitionShape::Isolate, alone, cut_clients});
+    return drawn_.inject_partition({PartitionShape::Isolate, alone, cut_clients});
 }
 
 std::function<void()> Nemesis::begin_isolating_leaders(uint32_t leader) {
@@ -456,8 +453,14 @@ std::function<void()> Nemesis::begin_half_dead_link() {
             ((detail() & 1) != 0 ? link.from : link.to) = *leader;
         }
     }
-    trace_link(link, "cut");
-    return until_ended(faults_.ongoing().cut(link));
+    return block(LinkChange::Cut, {link});
+}
+
+std::function<void()> Nemesis::block(LinkChange change,
+                                     const std::vector<Network::Direction>& links) {
+    for (const Network::Direction& link : links)
+        trace_link(link, change == LinkChange::Cut ? "cut" : "clogged");
+    return drawn_.inject_on_links(change, links);
 }
 
 void Nemesis::trace_link(Network::Direction link, const char* state) {
@@ -468,9 +471,7 @@ void Nemesis::trace_link(Network::Direction link, const char* state) {
 
 std::function<void()> Nemesis::begin_clog() {
     if (world_.servers() < 2) return {};
-    const Network::Direction link = any_link();
-    trace_link(link, "clogged");
-    return until_ended(faults_.ongoing().clog(link));
+    return block(LinkChange::Clog, {any_link()});
 }
 
 std::vector<Network::Direction> Nemesis::all_links() const {
@@ -483,39 +484,27 @@ std::vector<Network::Direction> Nemesis::all_links() const {
     return links;
 }
 
-// For the duration of the fault, sets the quality of each link to the result of `change` for its
-// standing quality.
-std::function<void()> Nemesis::change_links(
-    const std::vector<Network::Direction>& links,
-    const std::function<LinkQuality(const LinkQuality&)>& change) {
-    std::vector<OngoingFaults::Fault> changes;
-    for (const Network::Direction& link : links) {
-        changes.push_back(
-            faults_.ongoing().change_quality(link, change(world_.network().standing(link))));
-    }
-    return [this, changes] {
-        for (const OngoingFaults::Fault& each : changes) faults_.ongoing().end(each);
-    };
-}
-
 std::function<void()> Nemesis::begin_quality(bool everywhere) {
     if (world_.servers() < 2) return {};
     if (!everywhere) {
-        return change_links({any_link()}, [this](const LinkQuality&) { return setup_.slow; });
+        return drawn_.inject_on_links(LinkChange::Quality, {any_link()},
+                                      [this](const LinkQuality&) { return setup_.slow; });
     }
-    return change_links(all_links(), [this](const LinkQuality& standing) {
-        LinkQuality quality = setup_.lossy;
-        quality.latency = standing.latency;
-        return quality;
-    });
+    return drawn_.inject_on_links(LinkChange::Quality, all_links(),
+                                  [this](const LinkQuality& standing) {
+                                      LinkQuality quality = setup_.lossy;
+                                      quality.latency = standing.latency;
+                                      return quality;
+                                  });
 }
 
 std::function<void()> Nemesis::begin_corruption() {
-    return change_links(all_links(), [this](const LinkQuality& standing) {
-        LinkQuality quality = standing;
-        quality.corrupt = setup_.corrupt;
-        return quality;
-    });
+    return drawn_.inject_on_links(LinkChange::Quality, all_links(),
+                                  [this](const LinkQuality& standing) {
+                                      LinkQuality quality = standing;
+                                      quality.corrupt = setup_.corrupt;
+                                      return quality;
+                                  });
 }
 
 // A random duration from -most to `most`.
@@ -529,28 +518,23 @@ std::function<void()> Nemesis::begin_clock(bool step) {
     if (step) {
         const Duration ahead = either_way(setup_.clock_step_max);
         const Duration by = ahead - clock_ahead_[target];
-        world_.change_clock(target, by, nullptr);
-        faults_.log(ChangeClock{.target = target_of({target}), .step = by});
+        drawn_.inject(ChangeClock{.target = target_of({target}), .step = by});
         clock_ahead_[target] = ahead;
         return [] {};
     }
     const int64_t drift = either_way(Duration{setup_.drift_ppm_max}).nanos;
-    return until_ended(faults_.ongoing().drift_clock(target, drift));
+    return drawn_.inject(ChangeClock{.target = target_of({target}), .drift_ppm = drift});
 }
 
 std::function<void()> Nemesis::begin_strobe() {
     const Duration by = either_way(setup_.clock_step_max);
     const auto every = static_cast<int64_t>(1 + below(detail(), 50));
-    return faults_.strobe_clock(any_server(), {by, milliseconds(every)});
+    const ChangeClock::Strobe strobe{by, milliseconds(every), DrawnFaults::kForEver};
+    return drawn_.inject(ChangeClock{.target = target_of({any_server()}), .strobe = strobe});
 }
 
 std::function<void()> Nemesis::begin_stall(uint32_t target) {
-    if (!may_stop({target})) return {};
-    ++stopping_[target];
-    return [this, target, stall = faults_.ongoing().stall_disk(target)] {
-        --stopping_[target];
-        faults_.ongoing().end(stall);
-    };
+    return begin_stopping(target, StallDisk{target_of({target})});
 }
 
 void Nemesis::begin_lag(uint32_t target) {
@@ -567,14 +551,14 @@ void Nemesis::begin_lag(uint32_t target) {
         lags_.reset();
         if (stopped_) return;
         // With the writes that are still in flight.
-        if ((detail() & 1) != 0) restart_at_once(target);
+        if ((detail() & 1) != 0) drawn_.restart_at_once(target);
         mend();
     });
 }
 
 std::function<void()> Nemesis::begin_snapshot(uint32_t target) {
-    if (!world_.take_snapshot(target)) return {};
-    faults_.log(TakeSnapshot{target_of({target})});
+    if (!world_.node(target).running() || world_.node(target).paused()) return {};
+    drawn_.inject(TakeSnapshot{target_of({target})});
     return [] {};
 }
 
@@ -587,11 +571,9 @@ std::function<void()> Nemesis::begin_transfer() {
         Target to;
         if (below(detail(), 3) != 0) {
             needed_ = any_server();
-            to.servers.push_back(world_.node(*needed_).id());
+            to = target_of({*needed_});
         }
-        faults_.carry_out(TransferLeadership{to});
-        to.may_be_nobody = !to.servers.empty();
-        faults_.log(TransferLeadership{to, true});
+        drawn_.inject(TransferLeadership{to, true});
     }
     return [] {};
 }

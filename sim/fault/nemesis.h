@@ -1,5 +1,5 @@
 // The nemesis starts random faults, drawn from the seed by weight. Several can be active at a time,
-// and each lasts for a while. The code is in nemesis*.cc.
+// and each lasts for a while. It acts only through drawn_faults.h. The code is in nemesis*.cc.
 #pragma once
 
 #include <array>
@@ -53,11 +53,10 @@ class Nemesis {
     // Starts a fault. The result ends it; it is empty if the fault could not start.
     std::function<void()> begin(NemesisKind kind);
     std::function<void()> begin_addition(NemesisKind kind);
-    std::function<void()> until_ended(const OngoingFaults::Fault& fault);
+    // The server does not count as working until the result is called.
+    std::function<void()> begin_stopping(uint32_t target, const Action& action);
+    EndOfFault change_disk(uint32_t target, const DiskChange& change);
     std::function<void()> begin_crash(const std::vector<uint32_t>& targets);
-    void restart_at_once(uint32_t target) {
-        faults_.ongoing().end(faults_.ongoing().crash(target, CrashMoment::Now));
-    }
     std::function<void()> begin_crash_loop(uint32_t target);
     std::function<void()> begin_pause(uint32_t target);
     std::function<void()> begin_partition();
@@ -69,6 +68,8 @@ class Nemesis {
     // Perhaps begins a fault at this write. True if the server is to crash in this step.
     bool dies_at(uint32_t position, const Write& write);
     void trace_link(Network::Direction link, const char* state);
+    // Cuts or clogs these links.
+    std::function<void()> block(LinkChange change, const std::vector<Network::Direction>& links);
     std::function<void()> begin_clog();
     std::function<void()> begin_quality(bool everywhere);
     std::function<void()> begin_corruption();
@@ -96,9 +97,6 @@ class Nemesis {
         return active_.size() >= setup_.active_max || active_.contains(return_);
     }
     bool may_damage(uint32_t target) const;
-    std::function<void()> change_links(
-        const std::vector<Network::Direction>& links,
-        const std::function<LinkQuality(const LinkQuality&)>& change);
     std::vector<Network::Direction> all_links() const;
     std::vector<bool> working() const;
     bool may_stop(const std::vector<uint32_t>& targets) const;
@@ -115,6 +113,7 @@ class Nemesis {
     World& world_;
     Agenda& agenda_;
     Faults& faults_;
+    DrawnFaults& drawn_ = faults_.drawn();
     NemesisSetup setup_;
     MembershipChanges membership_changes_;
     LatencySampler interval_;

@@ -1,7 +1,6 @@
 // Faults that wait for a rare state instead of a time. A seed watches some states, and has a plan
 // for each: what to hold, and which fault follows. It repeats that plan, because many defects need
 // the same coincidence twice.
-#include "sim/fault/fault_log.h"
 #include "sim/fault/nemesis.h"
 
 namespace wavetank {
@@ -73,18 +72,14 @@ std::function<void()> Nemesis::hold(uint32_t position, uint64_t plan) {
     const uint64_t what = choice_of(plan, 2, Others + 1);
     if (what == Writes && setup_.stall_disk > 0) return begin_stall(position);
     if (what < Incoming || setup_.clog == 0) return {};
-    std::vector<OngoingFaults::Fault> clogs;
+    std::vector<Network::Direction> links;
     for (const Network::Direction& link : all_links()) {
         const What side = link.to == position     ? Incoming
                           : link.from == position ? Outgoing
                                                   : Others;
-        if (side != what || below(detail(), 3) == 0) continue;
-        trace_link(link, "clogged");
-        clogs.push_back(faults_.ongoing().clog(link));
+        if (side == what && below(detail(), 3) != 0) links.push_back(link);
     }
-    return [this, clogs] {
-        for (const OngoingFaults::Fault& clog : clogs) faults_.ongoing().end(clog);
-    };
+    return block(LinkChange::Clog, links);
 }
 
 std::function<void()> Nemesis::begin_aimed(const NemesisFault& fault, uint32_t position,
@@ -92,8 +87,8 @@ std::function<void()> Nemesis::begin_aimed(const NemesisFault& fault, uint32_t p
     // So short that what is on its way reaches the server's next life.
     if (fault.kind == NemesisKind::Crash && choice_of(plan, 3, 4) != 0) {
         if (!may_stop({position})) return {};
-        restart_at_once(position);
-        faults_.try_disk(position);
+        drawn_.restart_at_once(position);
+        drawn_.try_disk(position);
         count(entry_of(fault.kind));
         entry_of_ambush().meet();
         return {};
@@ -108,7 +103,7 @@ std::function<void()> Nemesis::begin_aimed(const NemesisFault& fault, uint32_t p
         if (other != position && world_.servers() > 4) side.push_back(other);
         const uint64_t before = faults_.ongoing().last_number();
         std::function<void()> end =
-            faults_.start_partition({PartitionShape::Split, target_of(side), false});
+            drawn_.inject_partition({PartitionShape::Split, target_of(side), false});
         count(entry_of(fault.kind), before);
         return end;
     }

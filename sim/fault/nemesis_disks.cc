@@ -77,6 +77,12 @@ std::function<void()> Nemesis::begin_disk_fault(DiskChangeKind kind) {
     }
 }
 
+EndOfFault Nemesis::change_disk(uint32_t target, const DiskChange& change) {
+    const bool clones = change.kind == DiskChangeKind::Clone;
+    return drawn_.inject(
+        ChangeDisk{change, target_of({target}), clones ? target_of({change.from}) : Target()});
+}
+
 // At least one kind of call fails.
 DiskChange Nemesis::some_errors() {
     const uint64_t kinds = 1 + below(detail(), 7);
@@ -101,7 +107,7 @@ std::function<void()> Nemesis::begin_failing_call(uint32_t target, bool in_write
         change.in_one_commit = true;
     }
     std::function<void()> end = begin_failing_disk(target, change);
-    if (end && in_start) restart_at_once(target);
+    if (end && in_start) drawn_.restart_at_once(target);
     return end;
 }
 
@@ -109,17 +115,17 @@ std::function<void()> Nemesis::begin_failing_call(uint32_t target, bool in_write
 std::function<void()> Nemesis::begin_failing_disk(uint32_t target, const DiskChange& change) {
     if (!may_stop({target})) return {};
     ++stopping_[target];
-    return [this, target, disturbance = faults_.disturb_disk(target, change)] {
+    return [this, target, mend = change_disk(target, change)] {
         --stopping_[target];
-        faults_.ongoing().end(disturbance);
+        mend();
         // The server of a library may go on. Then the operator restarts it, or notices nothing.
         // Our own server stops soon after a failed write, and then nobody would start it again.
         const Node& node = world_.node(target);
         const bool stops_soon = node.running() && node.capabilities().shows_core &&
                                 node.replica().raft().write_failed();
         if (stops_soon || (node.goes_on_after_error() && (detail() & 1) != 0))
-            restart_at_once(target);
-        faults_.try_disk(target);
+            drawn_.restart_at_once(target);
+        drawn_.try_disk(target);
     };
 }
 
@@ -127,7 +133,7 @@ std::function<void()> Nemesis::begin_failing_disk(uint32_t target, const DiskCha
 // lost: the disk has all data again when the fault has ended.
 std::function<void()> Nemesis::begin_changed_bits(uint32_t target, const DiskChange& change) {
     std::function<void()> end = begin_failing_disk(target, change);
-    if (end) restart_at_once(target);
+    if (end) drawn_.restart_at_once(target);
     return end;
 }
 
@@ -138,10 +144,10 @@ bool Nemesis::may_damage(uint32_t target) const {
 std::function<void()> Nemesis::begin_damage(uint32_t target, const DiskChange& change) {
     if (!may_damage(target)) return {};
     ++stopping_[target];
-    (void)faults_.change_disk(target, change);
+    change_disk(target, change);
     return [this, target] {
         --stopping_[target];
-        faults_.try_disk(target);
+        drawn_.try_disk(target);
     };
 }
 
@@ -153,7 +159,7 @@ std::function<void()> Nemesis::begin_recent_damage(uint32_t target, DiskChange c
     const uint64_t back = below(detail(), std::min<uint64_t>(entries, 8));
     change.place.entry = LogIndex(disk.last_index().value() - back);
     std::function<void()> end = begin_damage(target, change);
-    if (end) restart_at_once(target);
+    if (end) drawn_.restart_at_once(target);
     return end;
 }
 
@@ -161,12 +167,12 @@ std::function<void()> Nemesis::begin_recent_damage(uint32_t target, DiskChange c
 // notice this, but the operator knows.
 std::function<void()> Nemesis::begin_roll_back(uint32_t target) {
     if (!may_damage(target)) return {};
-    (void)faults_.change_disk(target, {.kind = DiskChangeKind::Save});
+    change_disk(target, {.kind = DiskChangeKind::Save});
     return [this, target] {
         if (!may_damage(target)) return;
         count(entry_of(NemesisKind::RollBackDisk));
-        (void)faults_.change_disk(target, {.kind = DiskChangeKind::RollBack});
-        faults_.try_disk(target);
+        change_disk(target, {.kind = DiskChangeKind::RollBack});
+        drawn_.try_disk(target);
     };
 }
 
@@ -177,7 +183,7 @@ std::function<void()> Nemesis::begin_swap(uint32_t target) {
     // After a copy most oracles are off, so half of the runs have no copies.
     const bool with_copies = (world_.chance().draw(ChanceKind::SwapWithCopies, 0, 0) & 1) != 0;
     const bool by_copy = below(detail(), 4) != 0 && with_copies;
-    if (by_copy) (void)faults_.change_disk(target, {.kind = DiskChangeKind::Save});
+    if (by_copy) change_disk(target, {.kind = DiskChangeKind::Save});
     // An older copy may also have members of which the server alone is a majority.
     const auto kept = [this, target] {
         const MemoryStorage& disk = world_.node(target).storage();
@@ -188,7 +194,7 @@ std::function<void()> Nemesis::begin_swap(uint32_t target) {
             !faults_.health().may_swap(target))
             return;
         count(entry_of(NemesisKind::SwapDisk));
-        faults_.swap_disk(target, by_copy);
+        drawn_.inject(SwapDisk{target_of({target}), by_copy});
     };
 }
 

@@ -4,7 +4,6 @@
 #include <memory>
 #include <utility>
 
-#include "sim/fault/fault_log.h"
 #include "sim/fault/nemesis.h"
 
 namespace wavetank {
@@ -13,7 +12,7 @@ std::function<void()> Nemesis::hold_messages_to(uint32_t target, Ratio share) {
     std::vector<Network::Direction> links = all_links();
     std::erase_if(links, [target](Network::Direction link) { return link.to != target; });
     for (const Network::Direction& link : links) trace_link(link, "holding messages back");
-    return change_links(links, [share](LinkQuality quality) {
+    return drawn_.inject_on_links(LinkChange::Quality, links, [share](LinkQuality quality) {
         quality.hold = share;
         return quality;
     });
@@ -24,8 +23,8 @@ std::function<void()> Nemesis::begin_old_messages(uint32_t target) {
     return [this, target, end = hold_messages_to(target, Ratio::of(1, 2))] {
         end();
         if ((detail() & 1) == 0 || !may_stop({target})) return;
-        restart_at_once(target);
-        faults_.try_disk(target);
+        drawn_.restart_at_once(target);
+        drawn_.try_disk(target);
     };
 }
 
@@ -50,7 +49,7 @@ class Nemesis::Return : public std::enable_shared_from_this<Return> {
             if (id.value() - 1 != leader) others.push_back(id.value() - 1);
         }
         const std::size_t minority = std::max<std::size_t>(others.size() / 2, 1);
-        std::vector<uint32_t> side = nemesis.faults_.draw(others, minority - 1);
+        std::vector<uint32_t> side = nemesis.faults_.draw_servers(others, minority - 1);
         side.push_back(leader);
         const auto inside = [&](uint32_t end) { return std::ranges::count(side, end) > 0; };
         cut([&](uint32_t from, uint32_t to) { return inside(from) != inside(to) && to != leader; });
@@ -86,7 +85,7 @@ class Nemesis::Return : public std::enable_shared_from_this<Return> {
             enter(Stage::Follows);
             successor_ = *leads;
             commit_ = world_.node(successor_).facts().commit;
-            ends_.push_back(nemesis_.faults_.start_partition(
+            ends_.push_back(nemesis_.drawn_.inject_partition(
                 {PartitionShape::Split, {.kind = TargetKind::All, .may_be_nobody = true}, true}));
         } else if (stage_ == Stage::Follows && !own.leads() && own.commit >= commit_) {
             enter(Stage::TimesOut);
@@ -105,11 +104,10 @@ class Nemesis::Return : public std::enable_shared_from_this<Return> {
         since_ = world_.now();
     }
     void cut(const std::function<bool(uint32_t from, uint32_t to)>& is_meant) {
-        for (const Network::Direction& link : nemesis_.all_links()) {
-            if (!is_meant(link.from, link.to)) continue;
-            nemesis_.trace_link(link, "cut");
-            ends_.push_back(nemesis_.until_ended(nemesis_.faults_.ongoing().cut(link)));
-        }
+        std::vector<Network::Direction> links = nemesis_.all_links();
+        std::erase_if(links,
+                      [&](Network::Direction link) { return !is_meant(link.from, link.to); });
+        ends_.push_back(nemesis_.block(LinkChange::Cut, links));
     }
     void end_faults() {
         for (const std::function<void()>& end : std::exchange(ends_, {})) end();

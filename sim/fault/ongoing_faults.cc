@@ -2,7 +2,6 @@
 #include "sim/fault/ongoing_faults.h"
 
 #include <algorithm>
-#include "sim/fault/fault_log.h"
 
 namespace wavetank {
 namespace {
@@ -20,7 +19,6 @@ void trace_link(World& world, Network::Direction link) {
 
 OngoingFaults::Fault OngoingFaults::begin(Place place, Effect effect) {
     std::vector<Ongoing>& here = ongoing_[place];
-    if (log_ != nullptr) log_->begin(world_.now(), place, effect, last_number_ + 1);
     if (last_number_ == 0) first_began_ = world_.now();
     here.push_back({++last_number_, std::move(effect)});
     settle(place, here);
@@ -51,7 +49,6 @@ bool OngoingFaults::end(const Fault& fault) {
     std::vector<Ongoing>& here = found->second;
     const auto same = [&](const Ongoing& ongoing) { return ongoing.number == fault.number; };
     if (std::erase_if(here, same) == 0) return false;
-    if (log_ != nullptr) log_->end(world_.now(), fault.number);
     const std::vector<Ongoing> left = here;
     if (left.empty()) ongoing_.erase(found);
     settle(fault.place, left);

@@ -17,8 +17,6 @@
 
 namespace wavetank {
 
-class FaultLog;
-
 class OngoingFaults {
  public:
     // `world` must outlive this object.
@@ -47,10 +45,6 @@ class OngoingFaults {
         Place place;
         uint64_t number = 0;  // 0: the fault could not start, so there is nothing to end
     };
-
-    // See Faults::log_to.
-    FaultLog* log() const { return log_; }
-    FaultLog* log_to(FaultLog* log) { return std::exchange(log_, log); }
 
     uint64_t last_number() const { return last_number_; }
     Instant first_began() const { return first_began_; }
@@ -126,7 +120,6 @@ class OngoingFaults {
     std::map<Place, std::vector<Ongoing>> ongoing_;  // no list is empty
     uint64_t last_number_ = 0;
     Instant first_began_ = Instant::never();
-    FaultLog* log_ = nullptr;
 };
 
 }  // namespace wavetank

@@ -103,7 +103,6 @@ bool Replacements::go_on(Job& job) {
             world_.crash(job.position);
             world_.wipe(job.position);
         }
-        // It is added in the same moment, as by a step that adds it. So shrink can write that step.
         world_.start(job.position);
         job.emptied = true;
     }

@@ -105,7 +105,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
     findings_.tell(options.on_finding);
     findings_.count_inputs_with(&world_.inputs());
     findings_.expect(setup.known_failures);
-    if (options.faults != nullptr || setup.nemesis) faults_.log_to(&fault_log_);
+    if (options.faults != nullptr) faults_.drawn().keep_steps();
     judge_.attach(world_, clients_.history());
     world_.set_answer_filter(options.answers);
     reset_sometimes();
@@ -191,7 +191,7 @@ bool Simulation::Impl::step() {
         timeline_.advance();
     }
     if (meter_.looks()) {
-        if (fault_log_.size() > 0) meter_.on_random_fault();
+        if (faults_.drawn().any()) meter_.on_random_fault();
         meter_.look();
     }
     // Also without oracles: a request ends a turn, and the story of a failure needs the same run.
@@ -238,8 +238,6 @@ inline void Simulation::Impl::look_at_limits() {
 
 void Simulation::Impl::look_at_load() {
     const uint64_t events = world_.counts().events;
-    // The first fault shows the meter that the nemesis has begun.
-    if (options_.faults == nullptr && fault_log_.size() > 0) faults_.log_to(nullptr);
     const Clients::Counts& counts = clients_.counts();
     const uint64_t operations = counts.ok + counts.fail + counts.info;
     if (bytes_of_values(setup_.workload, setup_.servers, operations) > kBytesOfValuesMax) {
@@ -337,7 +335,6 @@ void Simulation::Impl::heal() {
     World::TraceLine line{TraceKind::Fault, {}, {}};
     line.topic = TraceTopic::Recovery;
     world_.trace(std::move(line), "the faults end, and everything is repaired");
-    faults_.log_to(nullptr);
     faults_.end_all();
     if (setup_.beyond_limit) {
         // All servers that can start do, and clients continue. Lost entries that were replaced

@@ -33,7 +33,7 @@ struct RunOptions {
     std::vector<uint64_t>* event_digests = nullptr;
     // If set, sees the run instead of the oracles. Requires a setup with oracles = false.
     Observer* observer = nullptr;
-    // If set, receives the random faults of the run as steps of a timeline (sim/fault/fault_log.h).
+    // If set, receives the random faults of the run as steps (sim/fault/drawn_faults.h).
     std::vector<Step>* faults = nullptr;
     // If set, receives Setup::duration plus the time for which the nemesis has waited.
     Duration* duration = nullptr;

@@ -4,7 +4,6 @@
 #include "core/base/inlining.h"
 #include "sim/check/liveness/availability.h"
 #include "sim/check/liveness/recovery_check.h"
-#include "sim/fault/fault_log.h"
 #include "sim/fault/nemesis.h"
 #include "sim/hosting/exec/executable_system.h"
 #include "sim/hosting/library/system_library.h"
@@ -74,7 +73,6 @@ class Simulation::Impl {
     const RunOptions options_;
     Timing virtual_time_;
     Timing& timing_ = options_.real != nullptr ? *options_.real : virtual_time_;
-    FaultLog fault_log_;
     Findings findings_;
     Availability availability_;
     Judge judge_;

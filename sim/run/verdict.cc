@@ -354,7 +354,7 @@ RunRecord Simulation::Impl::finish() {
     judge_figures(&record);
     record.scenario = setup_.name;
     record.seed = seed_;
-    if (options_.faults != nullptr) *options_.faults = fault_log_.steps();
+    if (options_.faults != nullptr) *options_.faults = faults_.drawn().steps();
     record.findings = findings_.kept();
     blame_deadlock(world_, record.findings);
     record.ended = world_.now();

@@ -88,10 +88,13 @@ void Timeline::start() {
     for (const Step& step : steps_) {
         if (!step.independent) continue;
         ++independent_left_;
-        parts_.agenda.at(Instant{} + step.at.value(), [this, &step] {
+        const auto act = [this, &step] {
             --independent_left_;
             if (!is_cut_short_) do_step(step);
-        });
+        };
+        // Like other steps, it comes after the end of the faults that end at its time.
+        parts_.agenda.at(Instant{} + step.at.value(),
+                         [this, act] { parts_.agenda.at(parts_.world.now(), act); });
     }
     advance();
 }
@@ -497,7 +500,6 @@ void Timeline::note_servers(const Step& step, const Expect& question) {
 void Timeline::carry_out(const Step& step) {
     if (!step.action) return;
     parts_.faults.forget_problem();
-    FaultLog* const log = parts_.faults.log_to(nullptr);  // for random faults only
     Faults::Actor actor{reference_to(step), servers_.names()};
     parts_.faults.act_for(&actor);
     parts_.meter.on_step(step);
@@ -510,7 +512,6 @@ void Timeline::carry_out(const Step& step) {
         step, actor.selected.empty() ? std::vector<uint32_t>() : actor.selected[0].positions,
         parts_.faults.allowed_problem());
     parts_.faults.act_for(nullptr);
-    parts_.faults.log_to(log);
     give_names(*step.action, actor);
     checks_.after_action(position_of(step));
     for (const auto& [target, positions] : actor.selected) {
@@ -607,8 +608,8 @@ void Timeline::carry_out(const MeasureFigure& measure, const Step& step) {
     parts_.meter.record(measure.name, value * kMillion);
 }
 
-// The faults end in an event of their own, because the log of random faults leaves out steps. A
-// shrunk scenario has that log instead of the nemesis.
+// The faults end in an event of their own, as they do in a shrunk scenario, which has them as
+// steps.
 void Timeline::carry_out(const RunNemesis& order, const Step& step) {
     if (parts_.nemesis == nullptr || !parts_.nemesis->has_value()) return;
     Nemesis& nemesis = parts_.nemesis->value();

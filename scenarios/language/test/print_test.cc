@@ -37,26 +37,46 @@ TEST(Print, EveryFileOfTheLibraryComesBack) {
     }
 }
 
-// `shrink` and `explain` depend on this. A few runs differ (sim/fault/fault_log.h).
-TEST(Print, RandomFaultsComeBackAsSteps) {
+// When each operation began and ended, to the nanosecond, and all that the run has counted.
+std::vector<int64_t> course_of(const Setup& setup, uint64_t seed, const RunOptions& options = {}) {
+    Simulation simulation(setup, seed, options);
+    simulation.run_until(UINT64_MAX);
+    std::vector<int64_t> course;
+    for (const Operation& operation : simulation.history().operations())
+        course.insert(course.end(), {operation.invoked_at.nanos, operation.completed_at.nanos});
+    const RunRecord record = simulation.finish();
+    EXPECT_NE(record.verdict(), Verdict::Fail) << record.findings[0].message;
+    course.insert(course.end(), {record.ended.nanos, static_cast<int64_t>(record.messages_sent)});
+    return course;
+}
+
+// `shrink` and `explain` depend on this.
+TEST(Print, RandomFaultsAsStepsGiveTheSameRun) {
     int with_faults = 0;
-    int same = 0;
+    int different = 0;
     for (uint64_t seed = 1; seed <= 100; ++seed) {
+        SCOPED_TRACE(seed);
         wavetank::Setup setup = draw_swarm(seed);
-        if (!setup.nemesis || !setup.timeline.empty()) continue;
-        std::vector<Step> steps;
-        const RunRecord random = run_simulation(setup, seed, {.faults = &steps});
-        setup.timeline = steps;
-        setup.nemesis.reset();
-        const auto again = parse_scenario(print_scenario(setup), "printed");
-        ASSERT_TRUE(again.ok()) << seed << ": " << again.error().message;
-        const RunRecord planned = run_simulation(again.value(), seed);
-        EXPECT_NE(planned.verdict(), Verdict::Fail) << seed << planned.findings[0].message;
+        if (!setup.nemesis) continue;
         ++with_faults;
-        same += planned.messages_sent == random.messages_sent ? 1 : 0;
+        std::vector<Step> steps;
+        Duration duration;
+        const auto drawn = course_of(setup, seed, {.faults = &steps, .duration = &duration});
+        // Only these faults aim at the nanosecond of an event (sim/fault/drawn_faults.h).
+        const bool may_differ =
+            setup.nemesis->crash_at_writes > 0 || !setup.nemesis->ambush.never();
+        for (Step& step : steps) step.independent = !setup.timeline.empty();
+        setup.timeline.insert(setup.timeline.end(), steps.begin(), steps.end());
+        setup.duration = duration;
+        setup.nemesis.reset();
+        const auto written = parse_scenario(print_scenario(setup), "printed");
+        ASSERT_TRUE(written.ok()) << written.error().message;
+        const bool is_same = course_of(written.value(), seed) == drawn;
+        EXPECT_TRUE(is_same || may_differ);
+        different += is_same ? 0 : 1;
     }
     EXPECT_GT(with_faults, 50);
-    EXPECT_GE(same * 100, with_faults * 90) << same << " of " << with_faults;
+    EXPECT_LE(different * 100, with_faults * 8) << different << " of " << with_faults;
 }
 
 // Every field of the schema with a value that is not its default, in canonical form.

@@ -155,7 +155,7 @@ TEST_F(AdministrationTest, OnlyWhoIsDownAndNoMemberForgets) {
 TEST_F(AdministrationTest, WhoIsRemovedInAnUncommittedChangeDoesNotForget) {
     const uint32_t gone = followers()[0];
     const auto heal =
-        w_.faults.start_partition({PartitionShape::Isolate, only({leader_id()}), false});
+        w_.faults.begin(Partition{PartitionShape::Isolate, only({leader_id()}), false});
     remove(gone);
     EXPECT_TRUE(present_configuration(w_.world()).joint());
     w_.world().crash(gone - 1);

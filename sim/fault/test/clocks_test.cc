@@ -83,7 +83,8 @@ TEST_F(ClocksTest, AFreezeAloneSetsNothing) {
 TEST_F(ClocksTest, TheEndOfAllFaultsEndsThemAll) {
     freeze(1, seconds(100));
     const auto late_end = w_.faults.ongoing().freeze_clock(1);  // positions from 0
-    const auto strobe_end = w_.faults.strobe_clock(2, {milliseconds(400), milliseconds(10)});
+    const auto strobe_end = w_.faults.begin(ChangeClock{
+        .target = only({3}), .strobe = {{milliseconds(400), milliseconds(10), seconds(100)}}});
     w_.run_for(milliseconds(5));
     EXPECT_EQ(off(3), milliseconds(400));
     w_.faults.end_all();

@@ -189,7 +189,7 @@ TEST(DiskHealth, ADiskMayBeSwappedIfAMajorityOfOthersHasItsLog) {
     w.world().start(other);
     w.run_for(milliseconds(500));
     ASSERT_TRUE(health.may_swap(one));
-    w.faults.swap_disk(one, false);
+    w.faults.carry_out(SwapDisk{only({one + 1})});
     EXPECT_TRUE(w.world().node(one).running());
     EXPECT_FALSE(health.may_lose(other)) << "the swapped disk does not count yet";
     EXPECT_TRUE(health.sound(one));

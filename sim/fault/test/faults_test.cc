@@ -248,7 +248,7 @@ TEST(Partitions, ClientsAreCutOffOnlyWhenAsked) {
         for (const bool asked : {false, true}) {
             FaultWorld w(3);
             const uint32_t client = w.world().endpoint_of_client(0);
-            const auto end = w.faults.start_partition(Partition{each.shape, only({1}), asked});
+            const auto end = w.faults.begin(Partition{each.shape, only({1}), asked});
             EXPECT_EQ(w.world().network().is_cut({client, 0}), asked && each.to_server);
             EXPECT_EQ(w.world().network().is_cut({0, client}), asked && each.from_server);
             EXPECT_FALSE(w.world().network().is_cut({client, 1}));
@@ -261,8 +261,8 @@ TEST(Partitions, ClientsAreCutOffOnlyWhenAsked) {
 
 TEST(Partitions, NestAndEndInAnyOrder) {
     FaultWorld w(3);
-    const auto end_first = w.faults.start_partition({PartitionShape::Isolate, only({1}), false});
-    const auto end_second = w.faults.start_partition({PartitionShape::Isolate, only({2}), false});
+    const auto end_first = w.faults.begin(Partition{PartitionShape::Isolate, only({1}), false});
+    const auto end_second = w.faults.begin(Partition{PartitionShape::Isolate, only({2}), false});
     EXPECT_EQ(w.cuts(), "12 13 21 23 31 32");
     end_first();
     EXPECT_EQ(w.cuts(), "12 21 23 32");
@@ -272,7 +272,7 @@ TEST(Partitions, NestAndEndInAnyOrder) {
 
 TEST(Partitions, HealingEndsAllAndLateEndsDoNothing) {
     FaultWorld w(3);
-    const auto end = w.faults.start_partition({PartitionShape::Isolate, only({1}), true});
+    const auto end = w.faults.begin(Partition{PartitionShape::Isolate, only({1}), true});
     w.faults.carry_out(Partition{PartitionShape::Mute, only({1}), false});
     w.faults.carry_out(HealNetwork{});
     EXPECT_EQ(w.cuts(), "");
@@ -456,7 +456,7 @@ TEST(Partitions, MuteAndDeafServersDoNotHearEachOtherEither) {
 
 TEST(Partitions, ARestoredLinkIsLeftAloneByTheEnd) {
     FaultWorld w(3);
-    const auto end = w.faults.start_partition({PartitionShape::Isolate, only({1}), false});
+    const auto end = w.faults.begin(Partition{PartitionShape::Isolate, only({1}), false});
     w.faults.carry_out(ChangeLinks{LinkChange::Restore, only({1}), only({2}), {}});
     EXPECT_EQ(w.cuts(), "13 21 31");
     end();
