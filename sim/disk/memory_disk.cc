@@ -1,7 +1,7 @@
 // Adds errors and the draws of a crash to a MemoryStorage.
 #include "sim/disk/memory_disk.h"
 
-#include "core/base/check.h"
+#include "core/base/failed_check.h"
 
 namespace wavetank {
 
@@ -10,7 +10,7 @@ std::optional<Recovered> MemoryDisk::open() {
     Result<Recovered> found = contents_.recover();
     // A memory storage is never damaged. If its content does not verify, the server has written it
     // so.
-    CHECK(found.ok());
+    CHECK_CORE(found.ok());
     // The model does not give out the pieces of an unfinished snapshot.
     if (!found.value().partial)
         replay_.emplace(other_storage("in a replay: "), found.value(), durable_snapshot());
@@ -57,7 +57,10 @@ void MemoryDisk::crash(const Crash& crash) {
         const uint64_t bits = draw(ChanceKind::CrashParts, crash.ordinal);
         survivors.parts = below(bits, contents_.parts(survivors.whole) + 1);
     }
+    const std::pair synced(contents_.hard_state(), contents_.last_index());
     contents_.crash(survivors);
+    if (survivors.whole + survivors.parts == 0)
+        CHECK(synced == std::pair(contents_.hard_state(), contents_.last_index()));
 }
 
 std::optional<Error> MemoryDisk::change(const Change& change) {

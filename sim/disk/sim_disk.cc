@@ -291,7 +291,12 @@ void SimDisk::crash() {
     const Sector destroyed = hazards_.destroyed_sectors ? sector_to_destroy(left) : Sector();
     for (const auto& [name, file] : left) {
         const bool was_synced = file->changes.empty();
+        // Only an unsynced change may take something from what was synced.
+        const bool is_cut = std::ranges::any_of(file->changes, &File::Change::cut);
+        const uint64_t synced_bytes = file->durable.size();
         write_some(*file);
+        if (!is_cut) CHECK(file->durable.size() >= synced_bytes);
+        if (was_synced) CHECK(file.get() != destroyed.file);
         if (file.get() == destroyed.file && destroyed.offset < file->durable.size()) {
             fill_with_noise(file->durable, {destroyed.offset, kPhysicalSectorBytes},
                             draw(Decision::Destroy));

@@ -5,7 +5,7 @@
 
 #include <cstdio>
 
-#include "core/base/check.h"
+#include "core/base/failed_check.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/quick_codec.h"
 #include "core/wire/raft_codec.h"
@@ -53,7 +53,7 @@ template <class Kind, class Decode>
 void round_trip_of(Kind& message, Decode decode) {
     const std::optional<std::string> different = try_with(message, decode);
     if (different) fmt::print(stderr, "a message changed on its round trip\n{}\n", *different);
-    CHECK(!different);
+    CHECK_CORE(!different);
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "core/base/check.h"
+#include "core/base/failed_check.h"
 #include "core/base/hash.h"
 
 namespace wavetank {
@@ -22,8 +22,8 @@ MemoryStorage::MemoryStorage(const Recovered& initial, const Payload& snapshot)
 }
 
 void MemoryStorage::submit(Write& write) {
-    CHECK(write.id);
-    CHECK(pending_ == 0 || at(pending_ - 1).id < write.id);
+    CHECK_CORE(write.id);
+    CHECK_CORE(pending_ == 0 || at(pending_ - 1).id < write.id);
     if (pending_ == ring_.size()) grow();
     Write& place = at(pending_++);
     place.id = write.id;
@@ -77,18 +77,18 @@ void MemoryStorage::apply(const Write& write, std::size_t parts) {
     if ((write.snapshot || write.compaction) && next_part()) {
         if (write.snapshot) apply(*write.snapshot);
         if (write.compaction) apply(*write.compaction);
-        CHECK(base_.index.value() == 0 || (snapshot_ && base_.index <= snapshot_->index()));
-        CHECK(!snapshot_ || snapshot_->index() <= last_index());
+        CHECK_CORE(base_.index.value() == 0 || (snapshot_ && base_.index <= snapshot_->index()));
+        CHECK_CORE(!snapshot_ || snapshot_->index() <= last_index());
     }
     if (write.truncate_from && next_part()) {
-        CHECK(*write.truncate_from > base_.index);
+        CHECK_CORE(*write.truncate_from > base_.index);
         const uint64_t kept = write.truncate_from->value() - base_.index.value() - 1;
-        CHECK(kept <= entries_.size());
+        CHECK_CORE(kept <= entries_.size());
         entries_.resize(kept);
     }
     for (const EntryRange& range : write.append) {
         for (uint32_t i = 0; i < range.size() && next_part(); ++i) {
-            CHECK(range.first_index().plus(i) == last_index().next());
+            CHECK_CORE(range.first_index().plus(i) == last_index().next());
             entries_.push_back(range[i]);
         }
     }
@@ -99,15 +99,16 @@ void MemoryStorage::apply(const SnapshotPiece& piece) {
         collecting_ = piece.meta;
         collected_.clear();
     }
-    CHECK(piece.offset == collected_.size());
+    CHECK_CORE(piece.offset == collected_.size());
     collected_.append(piece.data.bytes());
 }
 
 void MemoryStorage::apply(const SnapshotMeta& snapshot) {
-    CHECK(!snapshot_ || snapshot_->index() < snapshot.index());
-    CHECK(collecting_);
-    CHECK(collecting_->is_draft() ? collecting_->last == snapshot.last : *collecting_ == snapshot);
-    CHECK(collected_.size() == snapshot.bytes);
+    CHECK_CORE(!snapshot_ || snapshot_->index() < snapshot.index());
+    CHECK_CORE(collecting_);
+    CHECK_CORE(collecting_->is_draft() ? collecting_->last == snapshot.last
+                                       : *collecting_ == snapshot);
+    CHECK_CORE(collected_.size() == snapshot.bytes);
     snapshot_data_ =
         collected_.empty() ? Payload() : Payload::received(collected_, snapshot.digest);
     collecting_.reset();
@@ -116,11 +117,11 @@ void MemoryStorage::apply(const SnapshotMeta& snapshot) {
 }
 
 void MemoryStorage::apply(const Compaction& compaction) {
-    CHECK(base_.index <= compaction.base.index);
+    CHECK_CORE(base_.index <= compaction.base.index);
     if (compaction.whole_log) {
         entries_.clear();
     } else {
-        CHECK(compaction.base.index <= last_index());
+        CHECK_CORE(compaction.base.index <= last_index());
         const uint64_t gone = compaction.base.index.value() - base_.index.value();
         entries_.erase(entries_.begin(), entries_.begin() + static_cast<std::ptrdiff_t>(gone));
     }

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/base/check.h"
+#include "core/base/failed_check.h"
 #include "core/base/sometimes.h"
 
 namespace wavetank {
@@ -376,11 +376,13 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements
     if (!reply && !call.read_only() && is_store_that_promises_service(owner_.world_))
         session_.prefer(ServerId(1 + static_cast<uint32_t>(invoked_ % owner_.world_.servers())));
 
+    CHECK(open_);  // an operation completes once
+    CHECK(owner_.counts_.open > 0);
     open_ = false;
     --owner_.counts_.open;
     const bool ok = reply.has_value();
     const bool refused = !session_.refused().empty();
-    CHECK(!ok || !refused);
+    CHECK_CORE(!ok || !refused);
     ++(ok ? owner_.counts_.ok : refused ? owner_.counts_.fail : owner_.counts_.info);
     owner_.counts_.last_was_given_up = !ok && !refused;
     if (ok && !call.read_only()) {

@@ -140,6 +140,7 @@ void Node::crash_in_event() {
 // some messages, or at the end.
 template <class Handle>
 void Node::handle_or_die(Handle handle) {
+    if (!in_turn_) CHECK(running_ && !paused_);
     if (in_turn_ || !marked_for_crash_) {
         handle();
         if (dies_now_) {

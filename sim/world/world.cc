@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "core/base/check.h"
+#include "core/base/failed_check.h"
 #include "core/base/sometimes.h"
 #include "core/base/visit.h"
 #include "sim/kernel/bandwidth.h"
@@ -268,10 +268,14 @@ inline void World::offer(Node& node, const EventQueue::What& input) {
 
 void World::deliver(Node& node, const EventQueue::What& input) {
     if (input.kind == EventKind::PeerMessage) {
-        const Input& message = peer_flights_[input.subject].input;
+        PeerFlight& flight = peer_flights_[input.subject];
+        CHECK(flight.sent <= now_);  // so each copy arrives once
+        if (node.processor() == nullptr) CHECK(!network_.is_cut({flight.from, flight.to}));
+        const Input& message = flight.input;
         const Recv& recv = *std::get_if<Recv>(&message);
         give(node, TraceKind::Deliver, recv.from, [&] { return words_of_arrival(recv); });
-        pair_coverage_.on_arrival(node.position(), recv.message, peer_flights_[input.subject].sent);
+        pair_coverage_.on_arrival(node.position(), recv.message, flight.sent);
+        flight.sent = Instant::never();
         node.on_message({.input = &message});
         peer_flights_.give_back(input.subject);
     } else if (input.kind == EventKind::DiskDone) {
@@ -357,7 +361,7 @@ inline bool World::makes_round_trip(uint64_t number) const {
 
 void World::send(uint32_t from, Send& send) {
     const uint32_t to = send.to.value() - 1;
-    CHECK(to < servers());
+    CHECK_CORE(to < servers());
     ++counts_.messages_sent;
     counts_.payload_bytes_sent += payload_bytes(send.message);
     digest_.add(send.to.value(), digest_of(send.message));
@@ -425,7 +429,7 @@ void World::reply(uint32_t from, ClientReply reply) {
     }
     const uint32_t client = client_position(reply.client);
     const Network::Direction direction{from, endpoint_of_client(client)};
-    CHECK(direction.to < network_.endpoints());
+    CHECK_CORE(direction.to < network_.endpoints());
     if (Processor* processor = nodes_[from]->processor()) processor->on_reply(reply.body.size());
     digest_.add(reply.request << 8 | static_cast<uint64_t>(reply.status));
     if (makes_round_trip(reply.request)) round_trip(reply);

@@ -41,6 +41,8 @@ void World::send_bytes(uint32_t from, ServerId to, std::string_view message, std
 
 void World::deliver_bytes(Node& node, uint32_t number) {
     const BytesFlight& flight = bytes_flights_[number];
+    CHECK(library_traffic_.messages > 0);
+    if (node.processor() == nullptr) CHECK(!network_.is_cut({flight.from, flight.to}));
     const ServerId sender = nodes_[flight.from]->id();
     if (tracing()) {
         trace({TraceKind::Deliver, node.id(), sender},

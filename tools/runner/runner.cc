@@ -214,6 +214,7 @@ std::string Runner::make_in_worker(const OneRun& run, const OneRunOptions& optio
     std::optional<ProcessTraces> traces;
     if (has_libraries()) traces.emplace();
     ForkAtStop::stops = &report.progress->stops;
+    report.progress->tests_core = run.setup.system.empty() || has_application();
     OneRunOptions all = options;
     if (options_.check_determinism) all.time_of_new_process = options_.timeout;
     MadeRun made = make_run(run, all, listener_of(report), all.time_of_new_process || is_sample);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/failed_check.h"
 #include "core/base/text.h"
 #include "sim/record/oracles.h"
 
@@ -77,7 +78,7 @@ Instant LeaderOracle::majority_answered(const ServerShadow& server, const Leader
 
 Instant LeaderOracle::majority_heard(const ServerShadow& server) const {
     const Leader& leader = leaders_[server];
-    CHECK(leader.term);
+    CHECK_CORE(leader.term);
     return std::max(majority_answered(server, leader), leader.configured);
 }
 

@@ -1,7 +1,7 @@
 // The queue of writes of a disk, and the effect of each write on the disk's content.
 #include "sim/check/shadow/disk_shadow.h"
 
-#include "core/base/check.h"
+#include "core/base/failed_check.h"
 
 namespace wavetank {
 
@@ -14,7 +14,7 @@ UnsyncedWrite& DiskShadow::add_unsynced() {
 }
 
 void DiskShadow::drop_first_unsynced() {
-    CHECK(unsynced_count > 0);
+    CHECK_CORE(unsynced_count > 0);
     --unsynced_count;
     for (std::size_t i = 0; i < unsynced_count; ++i) std::swap(unsynced[i], unsynced[i + 1]);
 }

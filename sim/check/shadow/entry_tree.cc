@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "core/base/check.h"
+#include "core/base/failed_check.h"
 #include "sim/observe/differences.h"
 
 namespace wavetank {
@@ -37,7 +37,7 @@ EntryTree::Added EntryTree::find_or_add_rare(EntryId before, const Entry& entry,
     const LogIndex index = previous.index.next();
     const uint64_t place = places_.of(index);
     if (place == first_at_index_.size()) first_at_index_.emplace_back();
-    CHECK(place < first_at_index_.size());  // fails for entries before the initial snapshot
+    CHECK_CORE(place < first_at_index_.size());  // fails for entries before the initial snapshot
     EntryId& first = first_at_index_[place];
     for (EntryId id = first; id; id = nodes_[id.value()].next_at_index) {
         const Node& other = nodes_[id.value()];

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "core/base/check.h"
+#include "core/base/failed_check.h"
 
 namespace wavetank {
 
@@ -45,7 +45,7 @@ void Shadow::start(ServerShadow& server) {
 
 Applied& Shadow::applied_at(LogIndex index) {
     const uint64_t place = places_.of(index);
-    CHECK(place != IndexPlaces::kNone);
+    CHECK_CORE(place != IndexPlaces::kNone);
     if (place >= applied_.size()) applied_.resize(place + 1);
     return applied_[place];
 }
@@ -73,7 +73,7 @@ bool Shadow::leader_has(Term term, EntryId id) const {
 
 void Shadow::choose(const ServerShadow& leader, const Choice& choice) {
     if (choice.upto <= chosen.last_index()) return;
-    CHECK(leader.memory.log.has(chosen.last_index(), chosen.last()));
+    CHECK_CORE(leader.memory.log.has(chosen.last_index(), chosen.last()));
     for (LogIndex i = chosen.last_index().next(); i <= choice.upto; i = i.next()) {
         chosen.push(leader.memory.log.at(i));
     }

@@ -103,7 +103,10 @@ class ThreadedServer::Running {
 };
 
 ThreadedServer& ThreadedServer::self() {
-    CHECK(running_ != nullptr);
+    if (running_ == nullptr) {
+        std::fputs("fatal error: the library calls its wt_host while no server runs\n", stderr);
+        std::abort();
+    }
     return *running_;
 }
 

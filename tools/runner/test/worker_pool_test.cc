@@ -21,8 +21,10 @@
 #include "core/base/check.h"
 #include "reports/reproduction.h"
 #include "reports/stored/record_format.h"
+#include "sim/kernel/event_queue.h"
 #include "sim/record/oracles.h"
 #include "sim/record/run_end.h"
+#include "sim/storage/memory_storage.h"
 #include "tools/runner/workers/isolated.h"
 
 namespace wavetank {
@@ -185,6 +187,44 @@ TEST(WorkerPool, AnAbortFailsOneSeedAndReportsItsOutput) {
     expect_others_passed(run, 20, 1);
     expect_failure(run, 4, "crash", "signal 6");
     expect_failure(run, 4, "crash", "CHECK failed: task.seed != 4 at ");
+}
+
+TEST(WorkerPool, ABrokenInvariantOfTheSimulatorIsUnknown) {
+    const Finding finding = end_of({}, [](RunProgress&) {
+        EventQueue queue;
+        queue.push(Instant{2}, {EventKind::Control});
+        queue.pop();
+        queue.push(Instant{1}, {EventKind::Control});
+    });
+    EXPECT_EQ(finding.verdict(), Verdict::Unknown);
+    EXPECT_THAT(finding.message, HasSubstr("a defect of Wavetank"));
+    EXPECT_THAT(finding.message, HasSubstr("at >= now_ at sim/kernel/event_queue.h:"));
+}
+
+TEST(WorkerPool, ACheckOfTheCoreFailsOnlyIfTheCoreIsTested) {
+    const std::function<void()> defects[] = {
+        [] { (void)Result<int>(Error{"none"}).value(); },
+        [] {
+            Write without_id;
+            MemoryStorage(Recovered(), Payload()).submit(without_id);
+        }};
+    for (const std::function<void()>& defect : defects) {
+        EXPECT_EQ(end_of({}, [&](RunProgress&) { defect(); }).oracle, kCrashRule);
+        const Finding with_library = end_of({}, [&](RunProgress& run) {
+            run.tests_core = false;
+            defect();
+        });
+        EXPECT_EQ(with_library.verdict(), Verdict::Unknown);
+    }
+}
+
+TEST(WorkerPool, TheWordsOfALibraryDoNotBlameTheSimulator) {
+    const Finding finding = end_of({}, [](RunProgress& run) {
+        run.tests_core = false;
+        std::fputs("CHECK failed: a < b at sim/world/world.cc:12\n", stderr);
+        std::abort();
+    });
+    EXPECT_EQ(finding.oracle, kCrashRule);
 }
 
 TEST(WorkerPool, WhatWasToldBeforeACrashIsKept) {

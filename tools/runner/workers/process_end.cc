@@ -264,6 +264,13 @@ std::string without_reasons_of_adapter(std::string output) {
 }
 
 Finding finding_of(const ProcessEnd& end) {
+    if (!end.own_defect.empty()) {
+        return limit_finding(
+            RunEnd::Stopped,
+            fmt::format("a defect of Wavetank, not of the system under test: its assertion {} "
+                        "has failed{}; please report it with the command that repeats this run",
+                        end.own_defect, how_far(end)));
+    }
     ProcessEnd plain = end;
     plain.output = without_reasons_of_adapter(end.output);
     Finding finding = plain_finding_of(plain);

@@ -1,5 +1,6 @@
 // How a worker ended without a result, and what that means for its run. A crash and a hang are
-// failures of the system under test. A limit of time or memory is not: the verdict is unknown.
+// failures of the system under test. A limit of time or memory is not, nor is a failed CHECK of the
+// simulator: then the verdict is unknown.
 #pragma once
 
 #include <cstdint>
@@ -26,12 +27,13 @@ struct ProcessEnd {
     Kind kind = Kind::Crashed;
     int status = 0;  // of waitpid(2)
     RunStage stage = RunStage::Other;
-    uint64_t events = 0;      // that it had finished
-    bool computed = false;    // Stuck: it used the CPU, and did not sleep
-    Duration timeout = {};    // that it had
-    int signal = 0;           // Abandoned: that the parent got; or zero
-    std::string output = {};  // what it printed; Abandoned: why no worker could start
-    std::string place = {};   // Crashed: see RunProgress::place_of_crash
+    uint64_t events = 0;          // that it had finished
+    bool computed = false;        // Stuck: it used the CPU, and did not sleep
+    Duration timeout = {};        // that it had
+    int signal = 0;               // Abandoned: that the parent got; or zero
+    std::string output = {};      // what it printed; Abandoned: why no worker could start
+    std::string place = {};       // Crashed: see RunProgress::place_of_crash
+    std::string own_defect = {};  // see RunProgress::own_defect
 };
 
 // What a worker returns.

@@ -28,6 +28,9 @@ struct RunProgress {
     std::atomic<bool> needs_new_worker = false;  // the result counts only if no run came before
     StopsOfRun stops;
     char place_of_crash[128] = {};  // such as "store (offset 0x4f)"; ends with a zero
+    // False if the system under test is not our server, so that the core only helps to simulate.
+    std::atomic<bool> tests_core = true;
+    char own_defect[256] = {};  // the CHECK of Wavetank itself that has failed; ends with a zero
 };
 
 }  // namespace wavetank

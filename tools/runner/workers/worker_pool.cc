@@ -336,7 +336,8 @@ void Pool::reap(Worker& worker, EndKind kind) {
                    .events = stage == RunStage::Checks ? progress.events_made : progress.events,
                    .computed = worker.watch.computes(),
                    .timeout = options_.timeout,
-                   .place = progress.place_of_crash};
+                   .place = progress.place_of_crash,
+                   .own_defect = progress.own_defect};
     const bool out_of_memory = progress.out_of_memory;
     worker.has_died_without_fork = progress.stops.has_skipped_fork;
     // The captured output is complete when the other end of the pipe is closed. Only a process

@@ -20,7 +20,9 @@
 #include <utility>
 
 #include "core/base/bytes.h"
+#include "core/base/failed_check.h"
 #include "core/base/text.h"
+#include "sim/hosting/loader/system_call_trap.h"
 #include "tools/runner/workers/crash_place.h"
 #include "tools/runner/workers/process_end.h"
 
@@ -104,6 +106,18 @@ RunProgress* progress_of_worker = nullptr;
     throw std::bad_alloc();
 }
 
+// A child of the worker shares its progress, but its death does not end the run (fork_at_stop.h).
+pid_t process_of_worker = 0;
+
+void note_failed_check(CheckedCode code, const char* words) {
+    SystemCallTrap::end();
+    RunProgress& progress = *progress_of_worker;
+    const bool is_own =
+        code == CheckedCode::Simulator || (code == CheckedCode::Core && !progress.tests_core);
+    if (is_own && ::getpid() == process_of_worker)
+        std::snprintf(progress.own_defect, sizeof(progress.own_defect), "%s", words);
+}
+
 // Otherwise malloc gives the memory of each run back to the kernel, which clears it for the next.
 void keep_freed_memory() {
     ::mallopt(M_MMAP_THRESHOLD, 32 << 20);  // its maximum
@@ -117,6 +131,8 @@ void keep_freed_memory() {
     progress_of_worker = progress;
     keep_freed_memory();
     std::set_new_handler(note_lack_of_memory);
+    process_of_worker = ::getpid();
+    listen_to_failed_checks(note_failed_check);
     note_place_of_crash(progress->place_of_crash);
     // If a note cannot be sent, the result cannot either.
     const auto note = [&](std::string_view bytes) {

@@ -10,7 +10,10 @@
 #include <exception>
 #include <iostream>
 #include <new>
+#include <string>
 
+#include "core/base/failed_check.h"
+#include "core/base/text.h"
 #include "tools/wavetank/base/dispatch.h"
 
 namespace wavetank {
@@ -50,12 +53,27 @@ void exit_when_memory_ends() {
     });
 }
 
+// Worker processes replace this listener, so that only one run ends.
+void exit_at_own_defect(int count, char** words) {
+    static std::string command;
+    for (int i = 0; i < count; ++i) command += " " + shell_quoted(words[i]);
+    listen_to_failed_checks([](CheckedCode code, const char* check) {
+        if (code != CheckedCode::Simulator) return;
+        std::fprintf(stderr,
+                     "UNKNOWN: a defect of Wavetank, not of the system under test: its assertion "
+                     "%s has failed; please report it with this command:\n %s\n",
+                     check, command.c_str());
+        ::_exit(kExitUnknown);
+    });
+}
+
 }  // namespace
 
 int program_main(int count, char** words, ProgramParts parts) {
     if (!fill_closed_streams()) return kExitNotWritten;
     std::signal(SIGXFSZ, SIG_IGN);  // a file at its size limit is an error of that write
     exit_when_memory_ends();
+    exit_at_own_defect(count, words);
     keep_freed_memory();
     const Program program{.name = count > 0 ? words[0] : "wavetank",
                           .engine = parts.engine,
