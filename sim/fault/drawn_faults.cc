@@ -106,6 +106,7 @@ EndOfFault DrawnFaults::inject_on_links(LinkChange change, std::vector<Network::
     if (blocks.size() > 1 && all.links() == links.size() && std::ranges::all_of(blocks, is_alike))
         blocks = {all};
     std::vector<EndOfFault> ends;
+    ends.reserve(blocks.size());
     for (const auto& [from, to, quality] : blocks) {
         ends.push_back(inject(ChangeLinks{change, target_of({from.begin(), from.end()}),
                                           target_of({to.begin(), to.end()}), quality}));
