@@ -103,7 +103,7 @@ bool may_explain(const Teller& teller, const Moment& m, const Suspects& suspects
     return std::ranges::any_of(m.concerned, [&](ServerId id) { return teller.names(id); });
 }
 
-// A random fault is logged up to a nanosecond late (sim/fault/fault_log.h). Null if the fault comes
+// A random fault may be a nanosecond late (sim/fault/drawn_faults.h). Null if the fault comes
 // after the failure.
 const TraceEvent* line_of(const Course& course, const ProvedFaults::Fault& fault) {
     const std::vector<TraceEvent>& lines = course.faults_and_steps;
