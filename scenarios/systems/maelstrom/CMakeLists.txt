@@ -60,6 +60,10 @@ maelstrom_mistake(storms "a storm of messages.*request_vote")
 maelstrom_mistake(no_flush "flush")
 maelstrom_mistake(log_on_stdout "standard[ \n]+error")
 
+# Messages that multiply may be a burst that ends, so they break no rule.
+maelstrom_case(bursts two_nodes)
+maelstrom_says(bursts "^UNKNOWN.*a[ \n]+storm[ \n]+of[ \n]+messages")
+
 # Nodes with threads.
 set(twice --seeds 1..2 --jobs 1 --check-determinism)
 find_program(RUBY_PROGRAM ruby)

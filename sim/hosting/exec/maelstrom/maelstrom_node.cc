@@ -147,7 +147,7 @@ void MaelstromNode::pass_on(const nlohmann::json& message, const std::string& li
     }
     const std::string storm = cluster_.storm.on_message(
         body.contains("type") ? body.at("type").dump() : "none", wt_elapsed(host_), !has_input_);
-    if (!storm.empty()) exit_as_failure(kTesterRule, storm);
+    if (!storm.empty()) exit_as_unknown(storm);
     if (id == host_->id) {
         input_ += line + "\n";
         return;

@@ -1,5 +1,6 @@
 // Notices messages that multiply. Each message costs a node much real time, so the simulator's own
-// limit for storms would take hours. It only counts, so its verdict is the same on every machine.
+// limit for storms would take hours. It only counts, so it ends a run at the same event on every
+// machine. Such a run is UNKNOWN, because a burst that would end by itself looks the same.
 #pragma once
 
 #include <algorithm>
@@ -41,7 +42,8 @@ class MaelstromStorm {
             return "";
         return "a storm of messages: the nodes send ever more of the type " + type + ", now " +
                std::to_string(it.count) + " in " + std::to_string(milliseconds) +
-               " ms, and serve no client; is a timer started, but never cancelled?";
+               " ms, and serve no client. To see whether that ends would take too long; is a timer "
+               "started, but never cancelled?";
     }
 
     static constexpr uint64_t kGrowth = 8;
