@@ -3,7 +3,7 @@ wavetank_layer(NAME scenarios/language
             step_warnings.cc fields/actions.cc fields/initial_states.cc fields/measure_fields.cc fields/region_fields.cc
             fields/server_conditions.cc fields/server_names.cc fields/setup_fields.cc fields/timeline.cc
             fields/values.cc
-    DEPS core/base core/config scenarios/generate sim/hosting/exec sim/fault sim/figures sim/kernel sim/network sim/record
+    DEPS core/base core/config scenarios/generate sim/fault sim/figures sim/hosting sim/kernel sim/network sim/record
          sim/run sim/setup sim/timeline sim/workload
     TEST_DEPS reports
     LIBS fmt::fmt

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "core/base/result.h"
-#include "sim/hosting/exec/executable.h"
+#include "sim/hosting/executable.h"
 #include "sim/setup/setup.h"
 
 namespace wavetank {

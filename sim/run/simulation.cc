@@ -13,7 +13,6 @@
 #include "sim/check/liveness/slow_work.h"
 #include "sim/check/liveness/standstill.h"
 #include "sim/check/liveness/throughput_check.h"
-#include "sim/hosting/library/library_libc.h"
 #include "sim/record/check_reasons.h"
 #include "sim/run/simulation_impl.h"
 #include "sim/setup/limits.h"
@@ -26,23 +25,6 @@ namespace {
 
 // Beyond this, sums of times could overflow.
 constexpr Instant kEndOfTime = Instant{} + kRunMax * 2;
-
-// Null for an empty path.
-std::unique_ptr<SystemLibrary> loaded(const std::string& path, uint64_t seed) {
-    if (path.empty()) return nullptr;
-    begin_library_run(seed);
-    auto library = SystemLibrary::load(path);
-    if (library.ok()) return std::move(library.value());
-    fmt::print(stderr, "{}\n", library.error().message);
-    std::abort();
-}
-
-// Null if the system is none.
-std::unique_ptr<ExecutableSystem> executable_of(const SystemSetup& system, ExecutableFacts* facts) {
-    if (!system.is_executable()) return nullptr;
-    return std::make_unique<ExecutableSystem>(system.executable, system.upgrade, system.exports,
-                                              facts);
-}
 
 // A patient client asks for the status of servers, and trusts a leader to step down when it must.
 Setup with_possible_clients(Setup setup) {
@@ -65,19 +47,16 @@ StormWatch::Cluster storm_cluster_of(const Setup& setup) {
 
 Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& options)
     : setup_(with_possible_clients(setup)),
-      library_(setup.system.is_executable() ? nullptr : loaded(setup.system.library, seed)),
-      upgrade_(library_ ? loaded(setup.system.upgrade, ~seed) : nullptr),
-      executable_(executable_of(setup.system, options.executable)),
+      hosted_(HostedSystem::open({.library = setup.system.library,
+                                  .executable = setup.system.executable,
+                                  .upgrade = setup.system.upgrade,
+                                  .exports = setup.system.exports,
+                                  .facts = options.executable},
+                                 seed)),
       seed_(seed),
       options_(options),
       judge_(setup_, findings_, availability_),
-      world_(world_setup(setup,
-                         executable_
-                             ? executable_->libraries()
-                             : Libraries{library_.get(), upgrade_ ? upgrade_.get() : library_.get(),
-                                         setup.system.exports.habits},
-                         options.real),
-             seed,
+      world_(world_setup(setup, hosted_.get(), options.real), seed,
              options.observer != nullptr ? options.observer
              : setup.oracles             ? &judge_
                                          : nullptr,

@@ -18,7 +18,7 @@
 namespace wavetank {
 
 class AnswerFilter;      // sim/world/world.h
-struct ExecutableFacts;  // sim/hosting/exec/executable_facts.h
+struct ExecutableFacts;  // sim/hosting/trial.h
 class Observer;          // sim/observe/observation.h
 class RealServers;       // sim/setup/real_servers.h
 

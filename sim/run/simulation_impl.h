@@ -6,8 +6,7 @@
 #include "sim/check/liveness/recovery_check.h"
 #include "sim/fault/fault_log.h"
 #include "sim/fault/nemesis.h"
-#include "sim/hosting/exec/executable_system.h"
-#include "sim/hosting/library/system_library.h"
+#include "sim/hosting/hosted_system.h"
 #include "sim/network/storm_watch.h"
 #include "sim/observe/checks.h"
 #include "sim/observe/findings.h"
@@ -67,9 +66,7 @@ class Simulation::Impl {
     bool is_stuck() const { return has_stalled_ || findings_.has_known(kProgressRule); }
 
     const Setup setup_;
-    const std::unique_ptr<SystemLibrary> library_;        // null: the servers are our own core
-    const std::unique_ptr<SystemLibrary> upgrade_;        // null: none
-    const std::unique_ptr<ExecutableSystem> executable_;  // instead of those; or null
+    const std::unique_ptr<HostedSystem> hosted_;  // null: the servers are our own core
     const uint64_t seed_;
     const RunOptions options_;
     Timing virtual_time_;

@@ -48,14 +48,6 @@ void add_check_of_library(const wt_check& own, RunRecord* record) {
     }
 }
 
-// `library` may be null.
-void add_checks_of(const SystemLibrary* library, RunRecord* record) {
-    if (library == nullptr) return;
-    const wt_check* all = nullptr;
-    const std::size_t count = library->checks == nullptr ? 0 : library->checks(&all);
-    for (std::size_t i = 0; i < count; ++i) add_check_of_library(all[i], record);
-}
-
 // An executable is checked like a library, but its user has written none. reports/checks.cc gives
 // advice by the new reasons.
 constexpr std::pair<std::string_view, std::string_view> kReasonsOfExecutable[] = {
@@ -314,7 +306,7 @@ void Simulation::Impl::record_unmet(RunRecord* record) {
         record->unmet.push_back({RequirementKind::OfUpgrade, "upgrade",
                                  place_of(setup_, "liveness") +
                                      ": without a recovery, no server has started the " +
-                                     (executable_ ? "command" : "library") +
+                                     (setup_.system.is_executable() ? "command" : "library") +
                                      " of --upgrade; add a step that restarts one",
                                  !setup_.nemesis});
     }
@@ -358,9 +350,11 @@ RunRecord Simulation::Impl::finish() {
     record.findings = findings_.kept();
     blame_deadlock(world_, record.findings);
     record.ended = world_.now();
-    for (const SystemLibrary* library : {library_.get(), upgrade_.get()})
-        add_checks_of(library, &record);
-    if (executable_) add_checks_of_executable(executable_->checks(), findings_.unsafe(), &record);
+    if (setup_.system.is_executable()) {
+        add_checks_of_executable(hosted_->checks(), findings_.unsafe(), &record);
+    } else if (hosted_) {
+        for (const wt_check& own : hosted_->checks()) add_check_of_library(own, &record);
+    }
     for (const Finding& known : findings_.known()) record.findings.push_back(known);
     record.digest = world_.digest();
     const Figures of_scenario = until_operator_ ? *until_operator_ : figures();

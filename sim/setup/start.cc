@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sim/hosting/library/library_server.h"
+#include "sim/hosting/hosted_system.h"
 #include "sim/setup/real_servers.h"
 #include "sim/workload/clients.h"
 #include "sim/world/past.h"
@@ -34,12 +34,12 @@ uint32_t own_priority(const Setup& setup, ServerId server) {
     return priority;
 }
 
-Node::MakeServer servers_of(const Setup& setup, const Libraries& libraries, RealServers* real) {
+Node::MakeServer servers_of(const Setup& setup, const HostedSystem* hosted, RealServers* real) {
     CHECK(setup.system.real == (real != nullptr));
     if (real != nullptr) {
         return [real](World&, Node& node, const Node::Setup&) { return real->make(node); };
     }
-    return setup.system.empty() ? Node::MakeServer(Node::own_server) : library_servers(libraries);
+    return hosted == nullptr ? Node::MakeServer(Node::own_server) : hosted->servers();
 }
 
 }  // namespace
@@ -109,7 +109,7 @@ void set_distances(const Setup& setup, Network* network) {
     }
 }
 
-WorldSetup world_setup(const Setup& setup, const Libraries& libraries, RealServers* real) {
+WorldSetup world_setup(const Setup& setup, const HostedSystem* hosted, RealServers* real) {
     WorldSetup world;
     world.servers = setup.servers;
     world.clients = Clients::positions(setup.workload, extra_clients_for(setup.timeline));
@@ -118,7 +118,7 @@ WorldSetup world_setup(const Setup& setup, const Libraries& libraries, RealServe
     world.encoded_links = setup.encoded_links;
     world.hold_ups = setup.hold_ups;
     const Configuration members = initial_members(setup);
-    const Node::MakeServer server = servers_of(setup, libraries, real);
+    const Node::MakeServer server = servers_of(setup, hosted, real);
     std::optional<Past> past;
     if (setup.past_entries > 0) past = past_of(setup.past_entries, members, setup.machine());
     for (uint32_t i = 0; i < setup.servers; ++i) {

@@ -4,12 +4,12 @@
 #include <vector>
 
 #include "sim/check/shadow/shadow.h"
-#include "sim/hosting/library/system_library.h"
 #include "sim/setup/setup.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
 
+class HostedSystem;  // sim/hosting/hosted_system.h
 class RealServers;  // sim/setup/real_servers.h
 
 // As many as operations of the timeline can be open at the same time.
@@ -21,7 +21,7 @@ uint32_t priority_of(const Setup& setup, ServerId server);
 bool has_witnesses(const Setup& setup);
 // Gives each link the time between the regions of its ends.
 void set_distances(const Setup& setup, Network* network);
-// `libraries`: those of setup.system. They must outlive the world.
-WorldSetup world_setup(const Setup& setup, const Libraries& libraries, RealServers* real = nullptr);
+// `hosted` is setup.system, and null for our own core. It must outlive the world.
+WorldSetup world_setup(const Setup& setup, const HostedSystem* hosted, RealServers* real = nullptr);
 
 }  // namespace wavetank

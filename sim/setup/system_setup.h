@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/hosting/exec/executable.h"
+#include "sim/hosting/executable.h"
 #include "sim/record/run_record.h"
 #include "sim/world/capabilities.h"
 

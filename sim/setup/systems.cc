@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "sim/fault/targets.h"
-#include "sim/hosting/exec/executable_plan.h"
 #include "sim/setup/needs.h"
 #include "sim/setup/start.h"
 

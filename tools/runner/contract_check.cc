@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/application/contract.h"
-#include "sim/hosting/library/library_libc.h"
+#include "sim/hosting/host_process.h"
 #include "sim/kernel/chance.h"
 #include "sim/record/oracles.h"
 #include "sim/workload/generator.h"
@@ -19,20 +19,6 @@ namespace {
 
 constexpr uint64_t kCommands = 300;
 constexpr int kQueries = 6;  // before each command
-
-// No two readings are alike, in any unit up to minutes. So two state machines that read it differ.
-struct RestlessClock : wt_host {
-    static constexpr Duration kStep{1'009'007'654'321};
-    int64_t readings = 0;
-
-    RestlessClock() : wt_host() {
-        now = [](wt_host* host) {
-            constexpr int64_t kCycle = 1'000'000;  // against an overflow
-            const int64_t count = ++static_cast<RestlessClock*>(host)->readings % kCycle;
-            return (kLibraryClockStart + kStep * count).nanos;
-        };
-    }
-};
 
 worker::ContractResult run_contract(MakeMachine make, const std::vector<std::string>& examples,
                                     const LiveReport& report) {
@@ -58,11 +44,11 @@ worker::ContractResult run_contract(MakeMachine make, const std::vector<std::str
         return drawn_queries;
     };
     report.progress->stage = RunStage::Events;
-    RestlessClock clock;
-    redirect_own_clocks();
-    const InsideServer inside(&clock);
-    std::string broken = broken_contract(make, {next, before, queries});
-    if (!broken.empty() && clock.readings > 0) {
+    std::string broken;
+    const int64_t readings = call_with_restless_clock([&] {
+        broken = broken_contract(make, {next, before, queries});
+    });
+    if (!broken.empty() && readings > 0) {
         broken += "; it reads the clock of its host, but only Command::time is the same everywhere";
     }
     worker::ContractResult result;

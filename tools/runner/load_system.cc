@@ -5,8 +5,7 @@
 
 #include <csignal>
 
-#include "sim/hosting/library/system_library.h"
-#include "sim/hosting/loader/elf_file.h"
+#include "sim/hosting/trial.h"
 #include "tools/runner/library_trial.h"
 #include "tools/runner/workers/isolated.h"
 #include "worker.pb.h"
@@ -16,22 +15,12 @@ namespace {
 
 worker::LoadedLibrary load_here(const std::string& path) {
     worker::LoadedLibrary loaded;
-    const auto library = SystemLibrary::load(path);
-    if (!library.ok()) {
-        loaded.set_error(library.error().message);
+    const Result<LibraryExports> exports = exports_of_library(path);
+    if (!exports.ok()) {
+        loaded.set_error(exports.error().message);
         return loaded;
     }
-    // Its transport's own messages would count as the Raft's, and so a correct Raft could fail.
-    if (!library.value()->has_threads() &&
-        ElfFile(path).exported("wavetank_is_from_raft") != nullptr) {
-        loaded.set_error(
-            fmt::format("'{}' exports wavetank_is_from_raft, which is not supported; rebuild it "
-                        "with the kit of this release, and without that function",
-                        path));
-        return loaded;
-    }
-    const LibraryExports exports = library.value()->exports();
-    for (const auto field : LibraryExports::kFields) loaded.add_exports(exports.*field);
+    for (const auto field : LibraryExports::kFields) loaded.add_exports(exports.value().*field);
     return loaded;
 }
 

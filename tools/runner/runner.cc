@@ -213,13 +213,13 @@ std::string Runner::make_in_worker(const OneRun& run, const OneRunOptions& optio
     const bool is_sample = !run.setup.system.empty() && run.seed % kSampledSeeds == 0;
     std::optional<ProcessTraces> traces;
     if (has_libraries()) traces.emplace();
-    ForkAtStop::stops = &report.progress->stops;
+    note_stops_in(&report.progress->stops);
     OneRunOptions all = options;
     if (options_.check_determinism) all.time_of_new_process = options_.timeout;
     MadeRun made = make_run(run, all, listener_of(report), all.time_of_new_process || is_sample);
     const bool passed = made.record.verdict() == Verdict::Pass;
     if (traces) {
-        report.progress->left_state = !passed || traces->left_by(run.setup.system);
+        report.progress->left_state = !passed || traces->are_left();
         report.progress->needs_new_worker = made.record.verdict() == Verdict::Fail;
     }
     if (passed && !options.lists_checks) made.record.checks.clear();

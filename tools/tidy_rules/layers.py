@@ -2,6 +2,9 @@
 
 import posixpath
 import re
+from collections.abc import Iterator
+
+from .source import Finding, Repository
 
 KEYWORDS = {"NAME", "SOURCES", "DEPS", "LIBS", "PROTOS", "TEST_DEPS"}
 # Folders of programs may have no target of ours; they may include everything. Libraries under test
@@ -18,6 +21,8 @@ ABOVE = {"core": ("sim/", "reports/", "scenarios/", "tools/", "bench/"),
          "scenarios": ("tools/", "bench/"), "tools": ("bench/",)}
 # The only exception: tests of the core compare their stores with this model of a disk.
 MODEL_FOR_TESTS = "sim/storage/memory_storage.h"
+# The headers directly in this folder are its interface. The layers below it implement them.
+HOSTING = "sim/hosting"
 # Where <wavetank/NAME.h> is in the sources; other headers keep their paths below wavetank/.
 INSTALLED = "tools/wavetank/include/wavetank/"
 INSTALLED_ELSEWHERE = {"system.h": "core/system/wavetank_system.h",
@@ -149,6 +154,8 @@ def layers(repository):
             used[folder].add(included)
             if not included:
                 yield file.finding(line, "layers", f'"{name}": name it from the root')
+            elif included == HOSTING and folder.startswith(HOSTING + "/"):
+                continue
             elif included != folder and included not in allowed[folder]:
                 yield file.finding(line, "layers",
                                    f'"{name}": {included} is not in the DEPS of {folder}')
@@ -179,6 +186,16 @@ def upward(repository):
         for line, path in included_paths(file):
             if path.startswith(ABOVE.get(top, ())) and not (file.in_test and path == MODEL_FOR_TESTS):
                 yield file.finding(line, "upward", f"{path} stands above {top}/")
+
+
+def interface(repository: Repository) -> Iterator[Finding]:
+    """Outside sim/hosting, only the headers directly in it are included: also in tests."""
+    for file in repository.cpp:
+        if file.path.startswith(HOSTING + "/"):
+            continue
+        for line, path in included_paths(file):
+            if posixpath.dirname(path).startswith(HOSTING + "/"):
+                yield file.finding(line, "interface", f"{path} is private to {HOSTING}")
 
 
 def protobuf(repository):
@@ -214,4 +231,4 @@ def one_definition(repository):
                                    f"{match[1]} is also defined in {other.path}")
 
 
-RULES = [layers, upward, protobuf, one_definition]
+RULES = [layers, upward, interface, protobuf, one_definition]

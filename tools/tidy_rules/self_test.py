@@ -116,6 +116,8 @@ CASES = [banned_case(line) for line in BANNED_LINES] + [
     upward_case("sim/kernel/test/kernel_test.cc", '"tools/relay/relay.h"'),
     upward_case("tools/program/main.cc", '"bench/cluster.h"'),  # a folder without a layer
     upward_case("tools/program/test/main_test.cc", '"bench/cluster.h"'),
+    Case("interface", "bench/bench.cc:2",
+         {"bench/bench.cc": SOURCE + '#include "sim/hosting/loader/elf_file.h"\n'}),
     Case("protobuf", "core/wire/wire.h:3", {"core/wire/wire.h": HEADER + '#include "wire.pb.h"\n'}),
     Case("protobuf", "core/base/base.cc:3",
          {"core/base/base.cc": SOURCE + '#include "core/base/base.h"\n#include "wire.pb.h"\n'}),

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "core/base/text.h"
-#include "sim/hosting/library/stuck_mark.h"
+#include "sim/world/stuck_mark.h"
 #include "sim/observe/findings.h"
 #include "sim/record/oracles.h"
 

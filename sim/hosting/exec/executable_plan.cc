@@ -88,11 +88,6 @@ Result<ExecutablePlan> plan_of(const Executable& executable) {
     return plan;
 }
 
-bool has_disk(const Executable& executable) {
-    return !executable.client.starts_with(kMaelstromClient) ||
-           executable.command.find("{dir}") != std::string::npos;
-}
-
 Result<uint16_t> port_of(const ExecutablePlan& plan, const wt_host& host) {
     const Result<std::string> filled = with_placeholders(plan.port, host);
     if (!filled.ok()) return Error{"--client: " + filled.error().message};

@@ -8,7 +8,7 @@
 
 #include "core/base/result.h"
 #include "sim/hosting/exec/client_protocol.h"
-#include "sim/hosting/exec/executable.h"
+#include "sim/hosting/executable.h"
 #include "sim/hosting/exec/text_pattern.h"
 #include "sim/hosting/sealed/real_files.h"
 
@@ -28,11 +28,6 @@ struct ExecutablePlan {
 
 // The error begins with the option that is wrong. It starts no process.
 Result<ExecutablePlan> plan_of(const Executable& executable);
-
-// The client of a Maelstrom node. ":n0" or ":n1" may follow, as the name of the first one.
-inline constexpr std::string_view kMaelstromClient = "maelstrom";
-// False for a Maelstrom node whose command has no {dir}. A crash would erase all that it knows.
-bool has_disk(const Executable& executable);
 
 // The port of this host's server; an error if its number is too high.
 Result<uint16_t> port_of(const ExecutablePlan& plan, const wt_host& host);

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "core/system/wavetank_system.h"
-#include "sim/hosting/exec/executable_facts.h"
+#include "sim/hosting/trial.h"
 #include "sim/hosting/exec/executable_plan.h"
 #include "sim/hosting/exec/maelstrom/maelstrom_node.h"
 #include "sim/hosting/exec/printed_status.h"

@@ -9,6 +9,7 @@
 #include "sim/hosting/exec/command_line.h"
 #include "sim/hosting/exec/executable_server.h"
 #include "sim/hosting/exec/run_exit.h"
+#include "sim/hosting/library/system_library.h"
 
 namespace wavetank {
 namespace {
@@ -51,26 +52,40 @@ ExecutablePlan checked_plan(const Executable& executable) {
     return std::move(plan.value());
 }
 
-}  // namespace
+class ExecutableSystem final : public HostedSystem {
+ public:
+    explicit ExecutableSystem(const Source& source);
+    ~ExecutableSystem() override;
 
-LibraryExports exports_of_executable() {
-    SystemLibrary library;
-    set_functions({}, /*is_ext4=*/false, &library);
-    return library.exports();
-}
+    Node::MakeServer servers() const override {
+        return library_servers({&first_, &later_, habits_});
+    }
+    std::vector<wt_check> checks() override;
 
-ExecutableSystem::ExecutableSystem(const Executable& executable, const std::string& upgrade,
-                                   const LibraryExports& exports, ExecutableFacts* facts)
-    : run_(new ExecutableRun{checked_plan(executable), facts}),
-      habits_(exports.habits),
-      has_cas_(exports.cas),
-      facts_(facts) {
-    for (const std::string& text : executable.status)
+ private:
+    void add_checks_of_patterns(std::vector<wt_check>* all) const;
+
+    std::unique_ptr<ExecutableRun> run_;
+    SystemLibrary first_;
+    SystemLibrary later_;
+    LibraryHabits habits_;
+    bool has_cas_;
+    ExecutableFacts* facts_;
+    std::string about_answers_;                // for `checks`
+    std::vector<std::string> about_patterns_;  // likewise
+};
+
+ExecutableSystem::ExecutableSystem(const Source& source)
+    : run_(new ExecutableRun{checked_plan(source.executable), source.facts}),
+      habits_(source.exports.habits),
+      has_cas_(source.exports.cas),
+      facts_(source.facts) {
+    for (const std::string& text : source.executable.status)
         about_patterns_.push_back(fmt::format("the lines of --status '{}'", text));
     for (SystemLibrary* library : {&first_, &later_}) {
-        const bool is_new = library == &later_ && !upgrade.empty();
-        const std::string& command = is_new ? upgrade : executable.command;
-        set_functions(exports, relies_on_ext4(command), library);
+        const bool is_new = library == &later_ && !source.upgrade.empty();
+        const std::string& command = is_new ? source.upgrade : source.executable.command;
+        set_functions(source.exports, relies_on_ext4(command), library);
         library->create = [run = run_.get(), command](wt_host* host) {
             return new ExecutableServer(host, *run, command);
         };
@@ -122,6 +137,18 @@ std::vector<wt_check> ExecutableSystem::checks() {
         run_->facts.answers.at(run_->kinds_not_understood.begin()->first).example);
     all.push_back({"the service to clients", about_answers_.c_str(), WT_VOIDS_FAILURE});
     return all;
+}
+
+}  // namespace
+
+LibraryExports exports_of_executable() {
+    SystemLibrary library;
+    set_functions({}, /*is_ext4=*/false, &library);
+    return library.exports();
+}
+
+std::unique_ptr<HostedSystem> open_executable(const HostedSystem::Source& source) {
+    return std::make_unique<ExecutableSystem>(source);
 }
 
 }  // namespace wavetank

@@ -8,18 +8,12 @@
 // if its process dies does without.
 #pragma once
 
-#include <atomic>
 #include <csetjmp>
 #include <functional>
 
-namespace wavetank {
+#include "sim/hosting/host_process.h"
 
-// Of one run, in memory that outlives its process.
-struct StopsOfRun {
-    std::atomic<bool> may_skip_fork = false;
-    std::atomic<bool> has_skipped_fork = false;
-    std::atomic<bool> has_done_harm = false;  // a child has crashed or hung
-};
+namespace wavetank {
 
 class ForkAtStop {
  public:

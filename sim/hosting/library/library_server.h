@@ -39,9 +39,6 @@
 
 namespace wavetank {
 
-// For Node::Setup::server: the servers of one world. The libraries must outlive it.
-Node::MakeServer library_servers(const Libraries& libraries);
-
 class LibraryServer final : public HostedServer {
  public:
     struct Cluster {

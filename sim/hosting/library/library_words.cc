@@ -7,7 +7,7 @@
 
 #include "core/base/text.h"
 #include "sim/hosting/library/library_server.h"
-#include "sim/hosting/library/stuck_mark.h"
+#include "sim/world/stuck_mark.h"
 #include "sim/hosting/loader/system_call_trap.h"
 #include "sim/world/world.h"
 

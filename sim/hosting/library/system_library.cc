@@ -123,10 +123,6 @@ bool SystemLibrary::has_rust() const {
     return ElfFile(path_).bytes().find("library/std/src/") != std::string_view::npos;
 }
 
-uint64_t SystemLibrary::libraries_kept() {
-    return LibraryCopy::libraries_added();
-}
-
 std::shared_ptr<const SystemLibrary> SystemLibrary::for_a_start(World& world,
                                                                 LinuxPort& port) const {
     if (!has_threads_) return {std::shared_ptr<void>(), this};

@@ -11,18 +11,16 @@
 #include "core/system/wavetank_system.h"
 #include "core/system/wavetank_threads.h"
 #include "sim/world/capabilities.h"
+#include "sim/world/node.h"
 
 namespace wavetank {
 
-class World;
 class LinuxPort;
 
 class SystemLibrary {
  public:
     // The error says what is missing.
     static Result<std::unique_ptr<SystemLibrary>> load(const std::string& path);
-    // How many libraries stay in this process on purpose. They keep nothing from run to run.
-    static uint64_t libraries_kept();
     // For functions that are part of the program.
     SystemLibrary() = default;
     ~SystemLibrary();
@@ -134,5 +132,8 @@ struct Libraries {
         return capabilities_of_library(both);
     }
 };
+
+// For Node::Setup::server: the servers of one world. The libraries must outlive it.
+Node::MakeServer library_servers(const Libraries& libraries);
 
 }  // namespace wavetank

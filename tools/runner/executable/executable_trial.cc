@@ -9,9 +9,7 @@
 #include <cstdio>
 
 #include "core/base/text.h"
-#include "sim/hosting/exec/executable_plan.h"
-#include "sim/hosting/exec/executable_system.h"
-#include "sim/hosting/sealed/sealed_process.h"
+#include "sim/hosting/trial.h"
 #include "sim/observe/observation.h"
 #include "sim/run/simulation.h"
 #include "tools/runner/workers/isolated.h"
@@ -154,11 +152,12 @@ void learn_from_answers(const ExecutableFacts& facts, bool has_cas,
 
 worker::TriedExecutable try_here(const SystemSetup& system, const LiveReport& report) {
     worker::TriedExecutable tried;
-    if (const std::optional<Error> missing = missing_for_sealed_processes()) {
-        tried.set_error("--exec: " + missing->message);
+    const MachineForExecutables machine = try_machine();
+    if (machine.missing) {
+        tried.set_error("--exec: " + machine.missing->message);
         return tried;
     }
-    if (!can_hide_rdrand()) {
+    if (!machine.hides_rdrand) {
         tried.add_warnings(
             "this processor cannot hide its instruction rdrand, so the runs of a server that uses "
             "it, as std::random_device does, do not repeat");
@@ -215,13 +214,9 @@ Error error_of_early_end(const ProcessEnd& end, bool is_maelstrom) {
 }
 
 Result<SystemSetup> try_in_worker(const Executable& executable, Duration timeout) {
-    const Result<ExecutablePlan> plan = plan_of(executable);
-    if (!plan.ok()) return plan.error();
-    SystemSetup system{.exports = exports_of_executable(), .executable = executable};
-    const ClientProtocol* protocol = plan.value().protocol.get();
-    system.exports.cas = protocol == nullptr || protocol->has_cas();
-    system.exports.habits = {.syncs_files = has_disk(executable),
-                             .uses_sockets = protocol != nullptr};
+    const Result<LibraryExports> exports = exports_of(executable);
+    if (!exports.ok()) return exports.error();
+    SystemSetup system{.exports = exports.value(), .executable = executable};
     const auto run = [&](const RunTask&, const LiveReport& report) {
         return try_here(system, report).SerializeAsString();
     };
@@ -232,7 +227,7 @@ Result<SystemSetup> try_in_worker(const Executable& executable, Duration timeout
         if (end->signal != 0) std::raise(end->signal);
         // A server that has served and then crashes has a bug, which its runs will show.
         if (!made.notes.empty() && finding_of(*end).verdict() == Verdict::Fail) return system;
-        return error_of_early_end(*end, protocol == nullptr);
+        return error_of_early_end(*end, executable.client.starts_with(kMaelstromClient));
     }
     const auto& tried = std::get<worker::TriedExecutable>(result);
     if (!tried.error().empty()) return Error{printable(tried.error())};

@@ -8,7 +8,7 @@
 #include "sim/record/run_end.h"
 #include "tools/runner/saved_failures.h"
 #include "tools/runner/shrink/situation.h"
-#include "tools/runner/workers/crash_place.h"
+#include "sim/hosting/crash_place.h"
 
 namespace wavetank {
 namespace {

@@ -17,7 +17,7 @@ bool leaves_traces(const std::function<void()>& act) {
     const auto run = [&](const RunTask&, const LiveReport&) {
         const ProcessTraces before;
         act();
-        return std::string(before.left_by({}) ? "yes" : "no");
+        return std::string(before.are_left() ? "yes" : "no");
     };
     return std::get<std::string>(run_in_one_worker({}, {.run = run}).result) == "yes";
 }

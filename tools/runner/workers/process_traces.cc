@@ -1,17 +1,13 @@
 // Asks the loader and the kernel.
 #include "tools/runner/workers/process_traces.h"
 
-#include <dlfcn.h>
 #include <link.h>
 #include <sys/resource.h>
 #include <sys/single_threaded.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <filesystem>
-#include <string>
-
-#include "sim/hosting/library/system_library.h"
+#include "sim/hosting/host_process.h"
 
 namespace wavetank {
 namespace {
@@ -24,20 +20,13 @@ uint64_t loaded_libraries() {
             return 0;
         },
         &count);
-    return count - SystemLibrary::libraries_kept();
+    return count - libraries_kept();
 }
 
 int first_free_descriptor() {
     const int descriptor = ::dup(STDERR_FILENO);
     if (descriptor >= 0) ::close(descriptor);
     return descriptor;
-}
-
-bool is_loaded(const std::string& path) {
-    if (path.empty()) return false;
-    void* handle = ::dlopen(std::filesystem::absolute(path).c_str(), RTLD_LAZY | RTLD_NOLOAD);
-    if (handle != nullptr) ::dlclose(handle);
-    return handle != nullptr;
 }
 
 bool has_children() {
@@ -56,10 +45,10 @@ bool has_had_much_memory() {
 ProcessTraces::ProcessTraces()
     : libraries_(loaded_libraries()), first_free_descriptor_(first_free_descriptor()) {}
 
-bool ProcessTraces::left_by(const SystemSetup& system) const {
+bool ProcessTraces::are_left() const {
     return __libc_single_threaded == 0 || loaded_libraries() != libraries_ ||
            first_free_descriptor() != first_free_descriptor_ || has_children() ||
-           has_had_much_memory() || is_loaded(system.library) || is_loaded(system.upgrade);
+           has_had_much_memory();
 }
 
 }  // namespace wavetank

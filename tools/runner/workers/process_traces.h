@@ -5,17 +5,15 @@
 
 #include <cstdint>
 
-#include "sim/setup/system_setup.h"
-
 namespace wavetank {
 
 class ProcessTraces {
  public:
     // Looks at this process before a run.
     ProcessTraces();
-    // True if this process now has more libraries or open files, threads, children or much memory,
-    // or if a library of `system` is still loaded, as one in Go always is.
-    bool left_by(const SystemSetup& system) const;
+    // True if this process now has more libraries or open files, threads, children or much memory.
+    // A library in Go always stays loaded.
+    bool are_left() const;
 
  private:
     uint64_t libraries_;

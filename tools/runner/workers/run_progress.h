@@ -5,7 +5,7 @@
 #include <atomic>
 #include <cstdint>
 
-#include "sim/hosting/library/fork_at_stop.h"
+#include "sim/hosting/host_process.h"
 
 namespace wavetank {
 

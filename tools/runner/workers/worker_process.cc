@@ -21,7 +21,7 @@
 
 #include "core/base/bytes.h"
 #include "core/base/text.h"
-#include "tools/runner/workers/crash_place.h"
+#include "sim/hosting/crash_place.h"
 #include "tools/runner/workers/process_end.h"
 
 namespace wavetank {

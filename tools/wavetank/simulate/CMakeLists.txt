@@ -10,6 +10,6 @@ wavetank_layer(NAME tools/wavetank/simulate
             ${CMAKE_CURRENT_BINARY_DIR}/system_templates.cc
     DEPS core/base core/config core/process core/text reports reports/export reports/measure reports/page
          scenarios/generate tools/runner/hunt scenarios/language tools/runner/measure tools/runner/recorded
-         tools/runner/shrink tools/runner sim/check/linearizability sim/hosting/exec sim/histories sim/record
+         tools/runner/shrink tools/runner sim/check/linearizability sim/histories sim/hosting sim/record
          tools/wavetank/base
     LIBS fmt::fmt nlohmann_json::nlohmann_json)

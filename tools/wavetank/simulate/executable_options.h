@@ -1,7 +1,7 @@
 // The options that describe an executable under test (docs/executables.md): --exec and its kin.
 #pragma once
 
-#include "sim/hosting/exec/executable.h"
+#include "sim/hosting/executable.h"
 #include "tools/wavetank/base/command_table.h"
 
 namespace wavetank {

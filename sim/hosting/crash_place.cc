@@ -1,5 +1,5 @@
 // The heap may be damaged, so the handler allocates nothing.
-#include "tools/runner/workers/crash_place.h"
+#include "sim/hosting/crash_place.h"
 
 #include <dlfcn.h>
 #include <execinfo.h>

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace wavetank {
@@ -17,6 +18,15 @@ struct Executable {
 
     friend bool operator==(const Executable&, const Executable&) = default;
 };
+
+// The client of a Maelstrom node. ":n0" or ":n1" may follow, as the name of the first one.
+inline constexpr std::string_view kMaelstromClient = "maelstrom";
+
+// False for a Maelstrom node whose command has no {dir}. A crash would erase all that it knows.
+inline bool has_disk(const Executable& executable) {
+    return !executable.client.starts_with(kMaelstromClient) ||
+           executable.command.find("{dir}") != std::string::npos;
+}
 
 // Digests of what a run depends on besides its seed. Empty: not known.
 struct RealInputs {

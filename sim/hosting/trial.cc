@@ -1,0 +1,48 @@
+#include "sim/hosting/trial.h"
+
+#include <fmt/format.h>
+
+#include "sim/hosting/exec/command_line.h"
+#include "sim/hosting/exec/executable_plan.h"
+#include "sim/hosting/exec/executable_system.h"
+#include "sim/hosting/library/system_library.h"
+#include "sim/hosting/loader/elf_file.h"
+#include "sim/hosting/sealed/sealed_process.h"
+
+namespace wavetank {
+
+Result<LibraryExports> exports_of_library(const std::string& path) {
+    const auto library = SystemLibrary::load(path);
+    if (!library.ok()) return library.error();
+    // Its transport's own messages would count as the Raft's, and so a correct Raft could fail.
+    if (!library.value()->has_threads() &&
+        ElfFile(path).exported("wavetank_is_from_raft") != nullptr) {
+        return Error{
+            fmt::format("'{}' exports wavetank_is_from_raft, which is not supported; rebuild it "
+                        "with the kit of this release, and without that function",
+                        path)};
+    }
+    return library.value()->exports();
+}
+
+Result<LibraryExports> exports_of(const Executable& executable) {
+    const Result<ExecutablePlan> plan = plan_of(executable);
+    if (!plan.ok()) return plan.error();
+    const ClientProtocol* protocol = plan.value().protocol.get();
+    LibraryExports exports = exports_of_executable();
+    exports.cas = protocol == nullptr || protocol->has_cas();
+    exports.habits = {.syncs_files = has_disk(executable), .uses_sockets = protocol != nullptr};
+    return exports;
+}
+
+std::vector<std::string> words_of_command(const std::string& command) {
+    Result<std::vector<std::string>> words = split_command(command);
+    return words.ok() ? std::move(words.value()) : std::vector<std::string>();
+}
+
+MachineForExecutables try_machine() {
+    if (std::optional<Error> missing = missing_for_sealed_processes()) return {std::move(missing)};
+    return {.missing = std::nullopt, .hides_rdrand = can_hide_rdrand()};
+}
+
+}  // namespace wavetank

@@ -1,0 +1,57 @@
+// What a program finds out about a system before its first seed, and in a trial run.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/base/result.h"
+#include "core/system/wavetank_system.h"
+#include "sim/hosting/executable.h"
+#include "sim/world/capabilities.h"
+
+namespace wavetank {
+
+// Loads the library, so this process is unfit for runs afterwards. Its habits are not known yet.
+Result<LibraryExports> exports_of_library(const std::string& path);
+
+// What the executable may have, by the words of its user. The error begins with the option that is
+// wrong. It starts no process.
+Result<LibraryExports> exports_of(const Executable& executable);
+// The words of a command, with the quotes and backslashes of a POSIX shell; none if it is wrong.
+std::vector<std::string> words_of_command(const std::string& command);
+
+struct MachineForExecutables {
+    std::optional<Error> missing;  // what keeps them from running here
+    bool hides_rdrand = false;     // otherwise runs that use this instruction do not repeat
+};
+// Starts one process to find out.
+MachineForExecutables try_machine();
+
+// What the servers of an executable have done in one run, beyond what the simulator sees of them.
+struct ExecutableFacts {
+    struct Answers {
+        uint64_t done = 0;
+        uint64_t absent = 0;
+        uint64_t not_understood = 0;
+        std::string example = {};  // the last one that was not understood, shortened
+    };
+    std::array<Answers, WT_CAS + 1> answers = {};  // by the kind of the operation
+    uint64_t requests = 0;                         // that a server has accepted
+    uint64_t refusals = 0;
+    uint64_t unwritten_reads = 0;  // those that are done, with a value that no client has sent
+    std::string unwritten_example = {};  // the last of these values, shortened
+
+    uint16_t client_port = 0;            // of server 1
+    std::set<uint16_t> open_ports = {};  // on which it has listened
+
+    std::map<uint32_t, wt_state> states = {};  // the last of each server
+    std::string last_lines = {};               // of server 1, when the run ended
+    RealInputs inputs = {};
+};
+
+}  // namespace wavetank
