@@ -35,7 +35,7 @@ Result<LibraryExports> exports_of(const Executable& executable) {
     return exports;
 }
 
-std::vector<std::string> words_of_command(const std::string& command) {
+std::vector<std::string> shell_words_of(const std::string& command) {
     Result<std::vector<std::string>> words = split_command(command);
     return words.ok() ? std::move(words.value()) : std::vector<std::string>();
 }

@@ -23,7 +23,7 @@ Result<LibraryExports> exports_of_library(const std::string& path);
 // wrong. It starts no process.
 Result<LibraryExports> exports_of(const Executable& executable);
 // The words of a command, with the quotes and backslashes of a POSIX shell; none if it is wrong.
-std::vector<std::string> words_of_command(const std::string& command);
+std::vector<std::string> shell_words_of(const std::string& command);
 
 struct MachineForExecutables {
     std::optional<Error> missing;  // what keeps them from running here

@@ -44,7 +44,7 @@ std::string LibraryMessage::on_network() const {
 void LibraryLinux::start(std::optional<uint64_t> damage) {
     if (damage) files_.damage(*damage);
     start_ = {};
-    start_.is_of_kit = server_.library_->passes_system_calls();
+    start_.is_of_kit = server_.start_.library->passes_system_calls();
     process_.emplace(files_.options().server, *this);
     is_up_ = true;
 }
@@ -59,13 +59,13 @@ std::vector<Tcp::Message> LibraryLinux::last_messages() {
 
 void LibraryLinux::end_start() {
     if (!std::exchange(is_up_, false)) return;
-    process().drop_streams(server_.library_->has_threads());
+    process().drop_streams(server_.start_.library->has_threads());
     calls_.reset();
 }
 
 std::vector<std::string> LibraryLinux::crash(CrashCause cause) {
     end_start();
-    if (cause == CrashCause::PowerCut) return files_.crash(server_.on_crash_);
+    if (cause == CrashCause::PowerCut) return files_.crash(server_.disk_.crash_rule());
     files_.end_process();
     return {};
 }
@@ -90,19 +90,19 @@ void LibraryLinux::on_time() {
 
 // A call that is woken meanwhile goes on in a later event.
 void LibraryLinux::go_on() {
-    if (server_.library_->has_threads()) return threaded_server_of(server_.server_).run();
+    if (server_.start_.library->has_threads()) return threaded_server_of(server_.start_.server).run();
     std::vector<uint64_t> tokens;
     for (KitCall& each : start_.waiting) {
         if (std::exchange(each.is_woken, false)) tokens.push_back(each.token);
     }
     for (const uint64_t token : tokens) {
-        if (!server_.has_ended_) server_.library_->synced(server_.server_, token);
+        if (!server_.start_.has_ended) server_.start_.library->synced(server_.start_.server, token);
     }
 }
 
 void LibraryLinux::end_event() {
     start_.is_in_event = false;
-    if (server_.has_ended_ || !calls_) return;
+    if (server_.start_.has_ended || !calls_) return;
     start_.traffic = calls_->end_event();
     // A timer that is no longer needed may fire. That is cheaper than moving it each time.
     Instant next = calls_->next_timer();
@@ -123,7 +123,7 @@ bool LibraryLinux::has_promised(bool has_new_term_or_vote) {
     const Tcp::Traffic& traffic = start_.traffic;
     const bool answers = has_new_term_or_vote && traffic.replies && !traffic.got_answer;
     return (answers || (has_synced && traffic.sends)) &&
-           !(server_.library_->has_threads() && threaded_server_of(server_.server_).is_busy());
+           !(server_.start_.library->has_threads() && threaded_server_of(server_.start_.server).is_busy());
 }
 
 bool LibraryLinux::has_synced_since_change(bool has_new_term_or_vote) {
@@ -153,7 +153,7 @@ bool LibraryLinux::runs_server() const {
 
 // Without threads, code goes on after wt_stop, and in wavetank_destroy.
 long LibraryLinux::call(SystemCall& call) {
-    if (is_up_ && !server_.has_ended_) return attempt(call, !server_.library_->has_threads());
+    if (is_up_ && !server_.start_.has_ended) return attempt(call, !server_.start_.library->has_threads());
     if (call.number == SYS_munmap && !is_up_)
         return SystemCallTrap::pass(call.number, call.arguments);
     if (call.number != SYS_write || static_cast<uint32_t>(call.integer(0)) > STDERR_FILENO)
@@ -163,28 +163,28 @@ long LibraryLinux::call(SystemCall& call) {
 }
 
 Instant LibraryLinux::spend(Duration span) {
-    if (!runs_server() || server_.has_ended_) return now();
+    if (!runs_server() || server_.start_.has_ended) return now();
     return server_.busy_until_ = now() + span;
 }
 
 // The functions of wt_host return their errors, and ask for wt_stop.
 bool LibraryLinux::may_stop(bool exits) {
     if (!runs_server()) return false;
-    const SystemLibrary& library = *server_.library_;
-    if (server_.disk_has_failed_ && (start_.uses_files || library.has_threads())) return true;
-    return exits && server_.running() && library.has_started(server_.server_) &&
+    const SystemLibrary& library = *server_.start_.library;
+    if (server_.disk_.has_failed() && (start_.uses_files || library.has_threads())) return true;
+    return exits && server_.running() && library.has_started(server_.start_.server) &&
            library.stops_on_purpose();
 }
 
 void LibraryLinux::stop() {
-    if (server_.library_->has_threads()) return wt_stop(&server_.host_);
+    if (server_.start_.library->has_threads()) return wt_stop(&server_.host_);
     SystemCallTrap::end();
     server_.end_here();
     server_.fork_at_stop_.leave();
 }
 
 bool LibraryLinux::ignores_sigpipe() {
-    return server_.library_->has_rust();
+    return server_.start_.library->has_rust();
 }
 
 // --- A kit ---
@@ -233,7 +233,7 @@ void LibraryLinux::count_ended_sync(bool fails) {
 }
 
 uint64_t LibraryLinux::end_sync(bool blocks, bool fails) {
-    const uint64_t sync = files_.end_sync(fails, server_.on_crash_);
+    const uint64_t sync = files_.end_sync(fails, server_.disk_.crash_rule());
     if (blocks) files_.end_pause();
     return sync;
 }
@@ -259,7 +259,7 @@ uint64_t LibraryLinux::draw() {
 }
 
 void LibraryLinux::send(uint32_t server, std::string_view message) {
-    if (!is_up_ || server_.has_ended_) return;
+    if (!is_up_ || server_.start_.has_ended) return;
     if (Observer* observer = server_.world_.observer()) observer->on_library_socket();
     server_.acts_.emplace_back(
         LibraryServer::SendMessage{ServerId(server), LibraryMessage{true, message}.on_network()});
@@ -278,7 +278,7 @@ void LibraryLinux::wake(const void* object) {
 // The runner shows what a run has printed. Complaints about a disk fault are expected, so they go
 // to the trace instead.
 void LibraryLinux::print(std::string_view text, bool is_error) {
-    if (!server_.disk_has_failed_ || !(start_.uses_files || server_.library_->has_threads()))
+    if (!server_.disk_.has_failed() || !(start_.uses_files || server_.start_.library->has_threads()))
         return print_for_server(text, is_error);
     for (const std::string_view line : lines_of(text))
         wt_log(&server_.host_, std::string(line).c_str());
@@ -288,17 +288,17 @@ int LibraryLinux::disk_error(DiskAccess access, uint64_t bytes) {
     if (serves_host_ || !runs_server()) return 0;
     start_.uses_files = true;
     if (access == DiskAccess::Read)
-        return server_.fails(server_.errors_.read_fails(), DiskError::Read) ? EIO : 0;
+        return server_.disk_.fails_read() ? EIO : 0;
     const bool may_fail = access == DiskAccess::Growth || !is_disk_full();
-    if (server_.fails(may_fail && server_.errors_.write_fails(), DiskError::Write))
+    if (may_fail && server_.disk_.fails_write())
         return is_disk_full() ? ENOSPC : EIO;
-    server_.unsynced_bytes_ += bytes;
-    server_.has_written_ = true;
+    server_.disk_.add_unsynced(bytes);
+    server_.disk_.on_write(/*is_by_host=*/false);
     return 0;
 }
 
 bool LibraryLinux::is_disk_full() {
-    return server_.is_full_;
+    return server_.disk_.is_full();
 }
 
 void LibraryLinux::begin_sync() {

@@ -6,6 +6,7 @@
 
 #include "core/base/hash.h"
 #include "sim/hosting/library/library_server.h"
+#include "sim/hosting/library/library_words.h"
 #include "sim/hosting/library/threaded_library.h"
 #include "sim/world/world.h"
 
@@ -38,27 +39,27 @@ void LibraryServer::hide() {
 }
 
 void LibraryServer::look() {
-    if (!library_->has_started(server_)) return hide();
+    if (!start_.library->has_started(start_.server)) return hide();
     const wt_state before = seen_;
     wt_state now{};
     {
         const InsideServer scope = inside("wavetank_look");
-        ask_adapter(library_->look, server_, &now);
+        ask_adapter(start_.library->look, start_.server, &now);
     }
-    if (linux_.is_of_kit() && library_->claims_durability == nullptr)
+    if (linux_.is_of_kit() && start_.library->claims_durability == nullptr)
         has_sent_ |= linux_.has_kit_promised(now);
     if (now.role == WT_NOT_KNOWN_YET) return hide();
     losses_.clear();
     const bool is_half_changed = (now.role & WT_HALF_CHANGED) != 0;
     const uint32_t role = now.role & ~uint32_t{WT_HALF_CHANGED};
     is_witness_ = role == WT_WITNESS;
-    if (role > WT_LEADER && !is_witness_) broken(fmt::format("has the unknown role {}", now.role));
+    if (role > WT_LEADER && !is_witness_) start_.broken(fmt::format("has the unknown role {}", now.role));
     now.role = is_witness_ ? uint32_t{WT_FOLLOWER} : role;
     if (is_witness_) now.applied = now.commit;
     latest_ = now;
-    for (auto& [number, held] : held_) held.before = held.before.value_or(now);
+    hold_ups_.on_state(now);
     // The goroutine that would save its term may be held up, while another one sends old news.
-    if (!held_.empty()) has_sent_ = false;
+    if (hold_ups_.any()) has_sent_ = false;
     if (is_half_changed) return hide();
     seen_ = now;
     if (!linux_.is_of_kit())
@@ -66,21 +67,19 @@ void LibraryServer::look() {
     if (seen_.first == 0) seen_.first = 1;
     const bool new_term = before.role == WT_LEADER && seen_.term != before.term;
     leaves_its_term_ =
-        (leaves_its_term_ || new_term) && seen_.role == WT_LEADER && !syncing_.empty();
+        (leaves_its_term_ || new_term) && seen_.role == WT_LEADER && disk_.is_syncing();
     if (leaves_its_term_) seen_.role = WT_FOLLOWER;
     const uint64_t learners = learners_;
-    if (can_.learners && !is_locked(*library_, server_)) {
+    if (can_.learners && !is_locked(*start_.library, start_.server)) {
         const InsideServer scope = inside("wavetank_learners");
-        learners_ = ask_adapter(library_->learners, server_);
+        learners_ = ask_adapter(start_.library->learners, start_.server);
     }
     if (before.voters != seen_.voters || learners != learners_) look_at_members();
-    const bool is_behind = library_->is_behind(server_);
-    for (; !is_behind && !answered_changes_.empty(); answered_changes_.pop_back()) {
-        world_.member_history().on_answer(answered_changes_.back());
-    }
+    const bool is_behind = start_.library->is_behind(start_.server);
+    if (!is_behind) requests_.on_present_state();
     show(before, is_behind);
     // The thread that copies the state for the adapter may be the one that is held up.
-    if (!held_.empty() || library_->is_held_up(server_) || is_locked(*library_, server_)) hide();
+    if (hold_ups_.any() || start_.library->is_held_up(start_.server) || is_locked(*start_.library, start_.server)) hide();
 }
 
 // The server waits for its disk, but has sent a message before. If this was an acknowledgement, a
@@ -90,7 +89,7 @@ void LibraryServer::look_at_log() {
     wt_state now{};
     {
         const InsideServer scope = inside("wavetank_look");
-        ask_adapter(library_->look, server_, &now);
+        ask_adapter(start_.library->look, start_.server, &now);
     }
     if (now.role == WT_NOT_KNOWN_YET) return;
     seen_.first = std::max<uint64_t>(now.first, 1);
@@ -100,7 +99,7 @@ void LibraryServer::look_at_log() {
 
 void LibraryServer::show(const wt_state& before, bool is_behind) {
     if (world_.tracing()) {
-        std::string changes = changes_between(before, seen_);
+        std::string changes = changes_between(before, seen_, can_.shows_only_applied);
         if (!changes.empty()) trace(TraceKind::Wake, std::move(changes));
     }
     const bool new_term = seen_.term != before.term;
@@ -108,15 +107,16 @@ void LibraryServer::show(const wt_state& before, bool is_behind) {
     const bool wins =
         seen_.role == WT_LEADER && seen_.term > 0 && (before.role != WT_LEADER || new_term);
     // It may sync later what it wrote in an earlier event, and tell nobody before that.
-    const bool delays_sync = unsynced_bytes_ > 0 && !new_term && seen_.vote == before.vote;
+    const bool delays_sync = disk_.has_unsynced() && !new_term && seen_.vote == before.vote;
+    const bool has_written = disk_.take_written();
     LibraryStep step{.server = ServerId(host_.id),
                      .role = facts().role,
                      .current_term = Term(seen_.term),
                      .vote = ServerId(seen_.vote),
                      .wins = wins,
-                     .syncs = !syncing_.empty(),
+                     .syncs = disk_.is_syncing(),
                      .speaks = has_sent_,
-                     .is_known = has_sent_ && syncing_.empty() && !delays_sync,
+                     .is_known = has_sent_ && !disk_.is_syncing() && !delays_sync,
                      .first_index = LogIndex(seen_.first),
                      .last_index = LogIndex(seen_.last),
                      .commit_index = LogIndex(seen_.commit),
@@ -125,18 +125,18 @@ void LibraryServer::show(const wt_state& before, bool is_behind) {
                      .voters_index = LogIndex(seen_.voters_index),
                      .only_applied = can_.shows_only_applied,
                      .loaded = loaded_,
-                     .has_written = std::exchange(has_written_, false),
-                     .disk_has_failed = disk_has_failed_,
+                     .has_written = std::exchange(owes_log_, false) || has_written,
+                     .disk_has_failed = disk_.has_failed(),
                      .has_received = has_received_,
                      .is_behind = is_behind};
-    if (library_->claims_durability != nullptr) {
+    if (start_.library->claims_durability != nullptr) {
         step.speaks = true;
         step.is_known =
-            library_->claims_durability(server_) && syncing_.empty() && unsynced_bytes_ == 0;
+            start_.library->claims_durability(start_.server) && !disk_.is_syncing() && !disk_.has_unsynced();
     }
-    if (is_locked(*library_, server_)) {
+    if (is_locked(*start_.library, start_.server)) {
         // The next step that shows the log makes up for this one.
-        has_written_ = step.has_written || seen_.last != before.last;
+        owes_log_ = step.has_written || seen_.last != before.last;
     } else if (can_.shows_log) {
         step.entry_bytes = &entry_bytes_;
         step.entry = [this](LogIndex index) { return entry_at(index); };
@@ -146,17 +146,15 @@ void LibraryServer::show(const wt_state& before, bool is_behind) {
     if (world_.member_history().has_open_changes())
         step.halves = world_.member_history().halves_of(step.voters);
     note_rare_states(before);
-    if (wins || (seen_.role == WT_LEADER && before.role != WT_LEADER)) {
-        cluster_->transfers.on_win(step.server, step.current_term);
-        count_transfers();
-    }
+    if (wins || (seen_.role == WT_LEADER && before.role != WT_LEADER))
+        requests_.on_win(step.current_term);
     world_.on_library_step(step);
 }
 
 LibraryEntry LibraryServer::entry_at(LogIndex index) {
     const InsideServer scope = inside("wavetank_entry");
     wt_entry entry{};
-    ask_adapter(library_->entry, server_, index.value(), &entry);
+    ask_adapter(start_.library->entry, start_.server, index.value(), &entry);
     entry_bytes_ = {static_cast<const char*>(entry.data.data), entry.data.size};
     return {Term(entry.term), hash_bytes(entry_bytes_)};
 }
@@ -184,14 +182,9 @@ void LibraryServer::look_at_members() {
     if (seen_.voters != 0) members.learners = servers_in(learners_ & ~seen_.voters);
     const auto is_unknown = [this](ServerId id) { return id.value() > world_.servers(); };
     if (std::ranges::any_of(members.learners, is_unknown))
-        broken("shows a learner that is no server of the scenario");
+        start_.broken("shows a learner that is no server of the scenario");
     members_ = Configuration(std::move(members));
     world_.on_library_members();
-}
-
-Role LibraryServer::role_of(const wt_state& state) {
-    constexpr Role kRoles[] = {Role::Follower, Role::Candidate, Role::Leader};
-    return kRoles[state.role];
 }
 
 ServerFacts LibraryServer::facts() const {

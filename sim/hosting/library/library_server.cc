@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <type_traits>
 
 #include "core/base/check.h"
 #include "core/base/text.h"
@@ -36,7 +37,12 @@ wt_bytes bytes_of(const std::string& text) {
 template <auto Function, class... Arguments>
 auto LibraryServer::without_trap(wt_host* host, Arguments... arguments) {
     const SystemCallTrap trap(false);
-    return (static_cast<Host*>(host)->server->*Function)(arguments...);
+    LibraryServer& server = *static_cast<Host*>(host)->server;
+    if constexpr (std::is_invocable_v<decltype(Function), LibraryFiles&, Arguments...>) {
+        return (server.files_.*Function)(arguments...);
+    } else {
+        return (server.*Function)(arguments...);
+    }
 }
 
 LibraryServer::Host LibraryServer::make_host() {
@@ -54,10 +60,10 @@ LibraryServer::Host LibraryServer::make_host() {
         without_trap<&Self::send>(h, to, view_of(message));
     };
     host.write = [](wt_host* h, const char* file, uint64_t offset, wt_bytes data) {
-        return without_trap<&Self::write>(h, file, offset, view_of(data));
+        return without_trap<&LibraryFiles::write>(h, file, offset, view_of(data));
     };
-    host.truncate = without_trap<&Self::truncate>;
-    host.read = without_trap<&Self::read>;
+    host.truncate = without_trap<&LibraryFiles::truncate>;
+    host.read = without_trap<&LibraryFiles::read>;
     host.sync = [](wt_host* h) { return without_trap<&Self::sync_all>(h, std::nullopt); };
     host.sync_later = [](wt_host* h, uint64_t token) { without_trap<&Self::sync_all>(h, token); };
     host.apply = [](wt_host* h, uint64_t index, wt_bytes command) {
@@ -75,19 +81,19 @@ LibraryServer::Host LibraryServer::make_host() {
     };
     host.log = [](wt_host* h, const char* line) {
         World& world = self(h).world_;
-        if (!world.tracing() || self(h).has_ended_) return;
+        if (!world.tracing() || self(h).start_.has_ended) return;
         const SystemCallTrap trap(false);
         World::TraceLine logged{TraceKind::Wake, ServerId(h->id), {}};
         logged.topic = TraceTopic::Log;
         world.trace(std::move(logged), without_colours(line));
     };
     host.stop = without_trap<&Self::stop>;
-    host.rename = without_trap<&Self::rename>;
+    host.rename = without_trap<&LibraryFiles::rename>;
     host.remove = [](wt_host* h, const char* file) {
-        return without_trap<&Self::rename>(h, file, nullptr);
+        return without_trap<&LibraryFiles::rename>(h, file, nullptr);
     };
-    host.file_size = without_trap<&Self::file_size>;
-    host.list_files = without_trap<&Self::list_files>;
+    host.file_size = without_trap<&LibraryFiles::file_size>;
+    host.list_files = without_trap<&LibraryFiles::list_files>;
     host.system_call = without_trap<&Self::system_call>;
     return host;
 }
@@ -107,10 +113,11 @@ LibraryServer::LibraryServer(World& world, Node& node, const Node::Setup& setup,
       cluster_(std::move(cluster)),
       first_members_(setup.initial.configuration),
       make_machine_(setup.machine),
-      on_crash_(setup.disk.on_crash),
+      start_{.id = setup.options.id.value()},
+      disk_(world, node, start_, setup.disk.on_crash),
       host_(make_host()),
       linux_(*this, cluster_->connections, options_of_linux(setup)),
-      folder_(linux_.first_working_folder()) {
+      files_(start_, disk_, linux_, libraries_.first->handles(WT_DISK_ERRORS) && libraries_.later->handles(WT_DISK_ERRORS)) {
     host_.server = this;
     host_.id = setup.options.id.value();
     const Configuration& of_cluster = world.committed_configuration().configuration;
@@ -143,44 +150,31 @@ LibraryServer::~LibraryServer() {
 
 InsideServer LibraryServer::inside(const char* adapter_function) {
     // A server with threads turns the trap on by itself.
-    return InsideServer(&host_, {.process = library_->is_sealed() ? &linux_.process() : nullptr,
-                                 .traps = library_->is_sealed() && !library_->has_threads(),
-                                 .traps_cycles = library_->may_read_cycles(),
+    return InsideServer(&host_, {.process = start_.library->is_sealed() ? &linux_.process() : nullptr,
+                                 .traps = start_.library->is_sealed() && !start_.library->has_threads(),
+                                 .traps_cycles = start_.library->may_read_cycles(),
                                  .adapter_function = adapter_function});
 }
 
 void LibraryServer::destroy() {
     const InsideServer scope = inside();
-    if (library_->destroy != nullptr && !was_left_) library_->destroy(server_);
-    server_ = nullptr;
+    if (start_.library->destroy != nullptr && !was_left_) start_.library->destroy(start_.server);
+    start_.server = nullptr;
 }
 
-void LibraryServer::broken(const std::string& what) const {
+void LibraryStart::broken(const std::string& what) const {
     SystemCallTrap::end();
-    std::fprintf(stderr, "server %u breaks a rule of wavetank_system.h: it %s\n", host_.id,
+    std::fprintf(stderr, "server %u breaks a rule of wavetank_system.h: it %s\n", id,
                  what.c_str());
     std::abort();
 }
 
 std::optional<Recovered> LibraryServer::recover() {
-    return lost_ ? std::nullopt : std::optional(Recovered());
+    return disk_.is_lost() ? std::nullopt : std::optional(Recovered());
 }
 
 std::optional<Error> LibraryServer::change_disk(const DiskChange& change, HostedServer*) {
-    if (change.kind == DiskChangeKind::Fail) errors_.set(change.errors);
-    if (change.kind == DiskChangeKind::Fill)
-        errors_.set({.write = true, .fault = change.errors.fault});
-    is_full_ =
-        change.kind == DiskChangeKind::Fill || (is_full_ && change.kind == DiskChangeKind::Rot);
-    if (change.kind == DiskChangeKind::Rot) changes_bits_ = true;
-    if (change.kind == DiskChangeKind::Mend) {
-        errors_.set({});
-        changes_bits_ = false;
-    }
-    if (change.kind == DiskChangeKind::Lose) {
-        lost_ = true;
-        if (world_.observer() != nullptr) world_.observer()->on_wiped(node_.id());
-    }
+    disk_.change(change);
     return std::nullopt;
 }
 
@@ -192,26 +186,29 @@ bool LibraryServer::start(const Recovered&) {
     learners_ = 0;
     last_term_ = Term();
     members_ = first_members_;
-    next_sync_ = disk_free_ = world_.now();
     alarm_.reset();
-    disk_has_failed_ = has_ended_ = stops_ = was_left_ = leaves_its_term_ = false;
-    std::optional<uint64_t> damage;
-    if (fails(changes_bits_, DiskError::Damage)) {
-        damage = world_.chance().draw(ChanceKind::LibraryDisk, host_.id - 1, node_.starts());
-    }
-    library_ =
-        (library_ == nullptr ? libraries_.first : libraries_.later)->for_a_start(world_, linux_);
+    start_.has_ended = stops_ = was_left_ = leaves_its_term_ = false;
+    const std::optional<uint64_t> damage = disk_.start();
+    start_.library =
+        (start_.library == nullptr ? libraries_.first : libraries_.later)->for_a_start(world_, linux_);
     cluster_->connections.servers = world_.servers();
     linux_.start(damage);
-    offer_hold_ups();
+    hold_ups_.offer(
+        [](wt_host* host, uint64_t number, const char* where, int is_gap) {
+            static_cast<Host*>(host)->server->hold_ups_.begin(number, where, is_gap != 0);
+        },
+        [](wt_host* host, uint64_t number) {
+            LibraryServer& self = *static_cast<Host*>(host)->server;
+            self.hold_ups_.end(number, self.latest_);
+        });
     world_.begin_input(world_.given_input());
-    enter([this] { server_ = library_->create(&host_); });
-    if (was_left_) server_ = this;  // it runs until its acts come to the stop, and gets no call
-    if (server_ != nullptr) {
+    enter([this] { start_.server = start_.library->create(&host_); });
+    if (was_left_) start_.server = this;  // it runs until its acts come to the stop, and gets no call
+    if (start_.server != nullptr) {
         carry_out();
         return true;
     }
-    if (!has_ended_) broken("does not start: wavetank_create returned NULL");
+    if (!start_.has_ended) start_.broken("does not start: wavetank_create returned NULL");
     crash_machine();
     forget();
     return false;
@@ -225,34 +222,24 @@ void LibraryServer::crash() {
 }
 
 void LibraryServer::forget() {
-    if (has_ended_) draws_ = draws_at_stop_;
+    if (start_.has_ended) draws_ = draws_at_stop_;
     last_sent_.clear();
     acts_.clear();
     waiting_.clear();
     world_.library_traffic() -= std::exchange(unread_, {});
-    open_.clear();
-    held_.clear();
-    syncing_.clear();
-    unsynced_bytes_ = 0;
+    disk_.forget_syncs();
+    requests_.on_crash();
+    hold_ups_.on_crash();
     ahead_ = {};
     has_sent_ = has_received_ = false;
 }
 
-// Unless a scenario asks for it, the cache keeps no data of wt_write, whose contract says that a
-// start reads only what is durable. Nor does it keep the data of a failed sync, which Linux may
-// evict.
 void LibraryServer::crash_machine() {
-    const uint64_t bits =
-        mix(world_.chance().draw(ChanceKind::LibraryDisk, host_.id - 1, 0), node_.starts());
-    const CrashCause cause =
-        node_.crash_cause().value_or(drawn_crash_cause(on_crash_, bits, disk_has_failed_));
-    const bool keeps_cache =
-        cause == CrashCause::Kill && (node_.crash_cause() || !(writes_by_host_ || has_lost_sync_));
-    has_lost_sync_ &= keeps_cache;
+    const auto [kills_process, keeps_cache] = disk_.crash();
     if (keeps_cache && world_.tracing())
         trace(TraceKind::Wake, "only its process ends, so its unsynced writes stay in the cache");
     const std::vector<Tcp::Message> last =
-        cause == CrashCause::Kill ? linux_.last_messages() : std::vector<Tcp::Message>();
+        kills_process ? linux_.last_messages() : std::vector<Tcp::Message>();
     for (const auto& [to, segments] : last) {
         const std::string bytes = LibraryMessage{true, segments}.on_network();
         world_.send_bytes(node_.position(), ServerId(to), bytes, words_of_message(bytes), false);
@@ -264,7 +251,7 @@ void LibraryServer::crash_machine() {
 
 void LibraryServer::enter(const std::function<void()>& what) {
     now();  // a step of the clock is noticed here, whether or not a look reads the clock
-    update_hold_ups();
+    hold_ups_.update_offer();
     linux_.begin_event();
     {
         const InsideServer scope = inside();
@@ -285,21 +272,37 @@ void LibraryServer::call(std::function<void()> what) {
     carry_out();
 }
 
+// Only a message that must wait is copied.
 void LibraryServer::receive(const PeerMessage& message) {
+    if (acts_.empty()) return call([this, &message] { pass(message.from, message.bytes); });
     const MessageLoad one{1, message.bytes.size()};
     unread_ += one;
     world_.library_traffic() += one;
     call([this, one, from = message.from, bytes = std::string(message.bytes)] {
         unread_ -= one;
         world_.library_traffic() -= one;
-        has_received_ = true;
-        ++received_;
-        const auto [is_tcp, own] = LibraryMessage::of(bytes);
-        if (is_tcp) return linux_.receive(from.value(), own);
-        // In an upgrade, only one version may use wt_send.
-        if (library_->receive != nullptr)
-            library_->receive(server_, from.value(), {own.data(), own.size()});
+        pass(from, bytes);
     });
+}
+
+void LibraryServer::pass(ServerId from, std::string_view message) {
+    has_received_ = true;
+    hold_ups_.on_message();
+    const auto [is_tcp, own] = LibraryMessage::of(message);
+    if (is_tcp) return linux_.receive(from.value(), own);
+    // In an upgrade, only one version may use wt_send.
+    if (start_.library->receive != nullptr)
+        start_.library->receive(start_.server, from.value(), {own.data(), own.size()});
+}
+
+void LibraryServer::request(const ClientRequest& request) {
+    hold_ups_.on_message();
+    if (LibraryRequests::Call passes = requests_.take(request, members_, Term(seen_.term)))
+        call(std::move(passes));
+}
+
+void LibraryServer::take_snapshot() {
+    if (LibraryRequests::Call passes = requests_.take_snapshot()) call(std::move(passes));
 }
 
 // The node's clock may have been set back meanwhile, or the library may have set another alarm.
@@ -307,10 +310,10 @@ void LibraryServer::wake() {
     if (world_.tracing()) trace(TraceKind::Wake, "its timer fires");
     call([this] {
         linux_.on_time();
-        if (!alarm_ || has_ended_) return;
+        if (!alarm_ || start_.has_ended) return;
         if (now() < *alarm_) return set_deadline();
         alarm_.reset();
-        library_->wake(server_);
+        start_.library->wake(start_.server);
     });
 }
 
@@ -319,33 +322,22 @@ void LibraryServer::wake() {
 void LibraryServer::on_disk_speed() {
     if (!running() || acts_.empty()) return;
     Instant before = std::get<Sync>(acts_.front()).done;
-    disk_free_ = before;
+    disk_.keep_until(before);
     for (Act& act : acts_) {
-        auto* sync = std::get_if<Sync>(&act);
-        if (sync == nullptr) continue;
-        if (sync->done != before) {  // otherwise it is done together with the last one
-            before = sync->done;
-            next_sync_ = disk_free_;
-            disk_free_ = next_sync_ + node_.drive().time_of(sync->bytes);
-        }
-        sync->done = disk_free_;
+        if (auto* sync = std::get_if<Sync>(&act))
+            disk_.plan_again(sync, std::exchange(before, sync->done));
     }
     node_.rearm(true);
 }
 
 void LibraryServer::on_written() {
-    CHECK(!syncing_.empty());
-    const Sync sync = syncing_.front();
-    syncing_.pop_front();
-    if (world_.tracing()) trace(TraceKind::Durable, sync.fails ? "a sync fails" : "a sync is done");
-    if (!sync.fails) world_.member_history().on_durable(node_.id(), sync.members_shown);
-    has_lost_sync_ |= sync.fails;
+    const Sync sync = disk_.end_oldest_sync();
     const uint64_t number = linux_.end_sync(!sync.token, sync.fails);
     if (sync.token) {
         return call([this, sync, number] {
             if (sync.is_of_linux) return linux_.on_synced(number, sync.fails);
             if (linux_.is_of_kit()) linux_.count_ended_sync(sync.fails);
-            (sync.fails ? library_->sync_failed : library_->synced)(server_, *sync.token);
+            (sync.fails ? start_.library->sync_failed : start_.library->synced)(start_.server, *sync.token);
         });
     }
     CHECK(!acts_.empty() && std::holds_alternative<Sync>(acts_.front()));
@@ -384,18 +376,14 @@ void LibraryServer::carry_out() {
 
 void LibraryServer::carry_out(const Act& act) {
     if (const auto* sync = std::get_if<Sync>(&act)) {
-        syncing_.push_back(*sync);
-        syncing_.back().members_shown = world_.member_history().shown(node_.id());
-        const Instant done = std::max(world_.now(), sync->done);
-        node_.drive().occupy_until(done);
-        node_.drive().finish_at(done);
+        disk_.begin(*sync);
     } else if (const auto* send = std::get_if<SendMessage>(&act)) {
         if (!node_.message_leaves()) return;
         const auto [is_tcp, own] = LibraryMessage::of(send->bytes);
         const bool is_bare = is_tcp && has_only_acknowledgements(own);
         world_.send_bytes(node_.position(), send->to, send->bytes, words_of_message(send->bytes),
                           is_bare);
-        if (!is_bare && (library_->describe != nullptr || is_tcp))
+        if (!is_bare && (start_.library->describe != nullptr || is_tcp))
             last_sent_.push_back(send->bytes);
         if (last_sent_.size() > kSentKept) last_sent_.pop_front();
     } else if (const auto* applied = std::get_if<Applied>(&act)) {
@@ -405,41 +393,7 @@ void LibraryServer::carry_out(const Act& act) {
         application.request = applied->request;
         world_.observer()->on_apply(node_.id(), application);
     } else if (const auto* answer = std::get_if<Answer>(&act)) {
-        carry_out(*answer);
-    }
-}
-
-void LibraryServer::carry_out(const Answer& answer) {
-    const auto asker = open_.extract(answer.request);
-    if (asker.empty()) {
-        auto operation = cluster_->store_requests.close(answer.request, answer.reply);
-        if (operation) node_.reply(*std::move(operation));
-        return;
-    }
-    const RequestKind kind = asker.mapped().kind;
-    if (kind == RequestKind::ChangeMembers) answered_changes_.push_back(answer.request);
-    const bool is_command = kind != RequestKind::Query && kind < RequestKind::Status;
-    if (!answer.refuses) observe({LibraryRequest::Stage::Answered, answer.request});
-    if (answer.refuses && is_command) observe({LibraryRequest::Stage::Refused, answer.request});
-    ClientReply reply = answer.reply;
-    reply.client = asker.mapped().client;
-    reply.request = asker.mapped().request;
-    if (reply.status == ReplyStatus::Busy) reply.leader = node_.id();
-    const bool done = reply.status == ReplyStatus::Ok;
-    if (done && kind == RequestKind::Transfer) {
-        cluster_->transfers.on_claim(asker.mapped().transfer);
-        count_transfers();
-    }
-    if (reply.request != 0) node_.reply(std::move(reply));
-}
-
-void LibraryServer::observe(const LibraryRequest& request) {
-    if (world_.observer() != nullptr) world_.observer()->on_library_request(node_.id(), request);
-}
-
-void LibraryServer::count_transfers() {
-    for (std::size_t left = cluster_->transfers.take_true_ones(); left > 0; --left) {
-        world_.on_library_transfer();
+        requests_.send(*answer);
     }
 }
 
@@ -459,7 +413,7 @@ int64_t LibraryServer::now() {
 }
 
 void LibraryServer::wake_at(int64_t when) {
-    if (has_ended_) return;
+    if (start_.has_ended) return;
     alarm_ = when;
     set_deadline();
 }
@@ -473,23 +427,14 @@ void LibraryServer::set_deadline() {
 }
 
 void LibraryServer::send(uint32_t to, std::string_view message) {
-    if (has_ended_) return;
-    if (to == 0 || to > world_.servers()) broken(fmt::format("sends to server {}", to));
-    if (library_->receive == nullptr) broken("calls wt_send, but does not export wavetank_receive");
+    if (start_.has_ended) return;
+    if (to == 0 || to > world_.servers()) start_.broken(fmt::format("sends to server {}", to));
+    if (start_.library->receive == nullptr) start_.broken("calls wt_send, but does not export wavetank_receive");
     acts_.emplace_back(SendMessage{ServerId(to), LibraryMessage{false, message}.on_network()});
 }
 
 uint64_t LibraryServer::random() {
     return world_.chance().draw(ChanceKind::LibraryRandom, host_.id, draws_++);
-}
-
-// Decides at the time of the call, because a library that waits for a sync is told its result
-// before that time has passed.
-bool LibraryServer::fails(bool by_fault, DiskError error) {
-    if (!by_fault) return false;
-    const bool first = !std::exchange(disk_has_failed_, true);
-    if (!has_ended_) world_.on_library_disk_error(node_.id(), error, first);
-    return true;
 }
 
 int64_t LibraryServer::system_call(wt_system_call* call) {
@@ -499,40 +444,51 @@ int64_t LibraryServer::system_call(wt_system_call* call) {
 }
 
 int LibraryServer::sync(std::optional<uint64_t> token, bool is_of_linux) {
-    if (has_ended_) return errors_.sync_fails() ? WT_FAILED : 0;
-    if (token && library_->synced == nullptr) {
-        broken("calls sync_later, but does not export wavetank_synced");
+    if (start_.has_ended) return disk_.would_fail_sync() ? WT_FAILED : 0;
+    if (token && start_.library->synced == nullptr) {
+        start_.broken("calls sync_later, but does not export wavetank_synced");
     }
     linux_.on_sync_begun(!token, is_of_linux);
-    const uint64_t bytes = std::exchange(unsynced_bytes_, 0);
-    const Duration takes = node_.drive().time_of(bytes);
-    const Instant now = world_.now() + ahead_;
-    if (next_sync_ <= now) {
-        next_sync_ = std::max(disk_free_, now);
-        disk_free_ = next_sync_ + takes;
-    }
-    if (!token) ahead_ = disk_free_ - world_.now();
-    const bool failed =
-        fails((is_of_linux || is_told_of_errors()) && errors_.sync_fails(), DiskError::Sync);
-    acts_.emplace_back(Sync{disk_free_, bytes, token, failed, is_of_linux});
-    return failed ? WT_FAILED : 0;
+    Sync sync = disk_.plan_sync(world_.now() + ahead_);
+    if (!token) ahead_ = sync.done - world_.now();
+    sync.token = token;
+    sync.is_of_linux = is_of_linux;
+    // The calls of the simulated Linux can always fail.
+    sync.fails = (is_of_linux || files_.is_told_of_errors()) && disk_.fails_sync();
+    acts_.emplace_back(sync);
+    return sync.fails ? WT_FAILED : 0;
+}
+
+int LibraryServer::sync_all(std::optional<uint64_t> token) {
+    if (!start_.has_ended) linux_.without_faults()->begin_sync(nullptr);
+    return sync(token, /*is_of_linux=*/false);
+}
+
+void LibraryServer::reply(uint64_t request, std::string_view bytes) {
+    if (start_.has_ended) return;
+    if (std::optional<Answer> answer = requests_.reply(request, bytes))
+        acts_.emplace_back(*std::move(answer));
+}
+
+void LibraryServer::refuse(uint64_t request, ServerId leader) {
+    acts_.emplace_back(requests_.refusal(request, leader, Term(latest_.term)));
 }
 
 void LibraryServer::stop() {
-    if (has_ended_) return;
+    if (start_.has_ended) return;
     end_here();
-    if (!library_->has_threads() && library_->is_loaded()) fork_at_stop_.on_stop();
+    if (!start_.library->has_threads() && start_.library->is_loaded()) fork_at_stop_.on_stop();
 }
 
 // The library may change its state now, so its log can no longer be compared. Therefore nobody may
 // count on it: the messages of this event are lost.
 void LibraryServer::end_here() {
-    if (std::exchange(has_ended_, true)) return;
-    ends_on_purpose_ = !disk_has_failed_;
-    if (ends_on_purpose_ && !library_->stops_on_purpose())
-        broken("stops because of its disk, but the disk has not failed");
-    if (ends_on_purpose_ && !(running() && library_->has_started(server_)))
-        broken("stops in wavetank_create, but the disk has not failed");
+    if (std::exchange(start_.has_ended, true)) return;
+    ends_on_purpose_ = !disk_.has_failed();
+    if (ends_on_purpose_ && !start_.library->stops_on_purpose())
+        start_.broken("stops because of its disk, but the disk has not failed");
+    if (ends_on_purpose_ && !(running() && start_.library->has_started(start_.server)))
+        start_.broken("stops in wavetank_create, but the disk has not failed");
     std::erase_if(acts_, [](const Act& act) { return std::holds_alternative<SendMessage>(act); });
     acts_.emplace_back(Stop{});
     draws_at_stop_ = draws_;
@@ -545,22 +501,22 @@ const char* LibraryServer::must_stop() {
 }
 
 wt_bytes LibraryServer::apply(LogIndex index, std::string_view bytes) {
-    if (has_ended_) return bytes_of(answer_);
+    if (start_.has_ended) return bytes_of(answer_);
     const std::optional<LibraryCommand> command = decode_library_command(bytes);
     if (!command) {
-        broken(fmt::format("applies {} bytes at index {}, which no client has sent", bytes.size(),
+        start_.broken(fmt::format("applies {} bytes at index {}, which no client has sent", bytes.size(),
                            index.value()));
     }
     if (index && index <= applied_) {
-        broken(fmt::format("applies index {} after {}", index.value(), applied_.value()));
+        start_.broken(fmt::format("applies index {} after {}", index.value(), applied_.value()));
     }
     if (index) applied_ = index;
     if (command->is_question) {
-        observe({LibraryRequest::Stage::Read, command->request, applied_});
+        requests_.on_read(command->request, applied_);
         answer_ = encode_library_reply(ClientReply{.body = state_->query(command->body)});
         return bytes_of(answer_);
     }
-    if (!index) broken("applies a command that is no question with index 0");
+    if (!index) start_.broken("applies a command that is no question with index 0");
     Entry entry;
     entry.kind = EntryKind::Command;
     entry.payload = Payload::copy_of(command->body);
@@ -574,7 +530,7 @@ wt_bytes LibraryServer::apply(LogIndex index, std::string_view bytes) {
 }
 
 wt_bytes LibraryServer::save() {
-    if (has_ended_) return bytes_of(answer_);
+    if (start_.has_ended) return bytes_of(answer_);
     answer_.clear();
     state_->freeze();
     while (!state_->save_some(answer_, 1 << 20)) {
@@ -585,8 +541,8 @@ wt_bytes LibraryServer::save() {
 }
 
 void LibraryServer::load(LogIndex index, std::string_view saved) {
-    if (has_ended_) return;
-    if (!state_->load(saved)) broken("loads a state that `save` has not returned");
+    if (start_.has_ended) return;
+    if (!state_->load(saved)) start_.broken("loads a state that `save` has not returned");
     applied_ = loaded_ = index;
     world_.on_library_load(node_.id(), index, !running());
 }

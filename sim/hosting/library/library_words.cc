@@ -1,4 +1,6 @@
 // What people read about the server of a library. It says only what the library has shown.
+#include "sim/hosting/library/library_words.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -14,22 +16,22 @@
 namespace wavetank {
 
 std::string LibraryServer::describe() const {
-    if (lost_) return "  down, because its disk is lost\n";
+    if (disk_.is_lost()) return "  down, because its disk is lost\n";
     if (!running()) return "  down\n";
     const char* paused = node_.paused() ? " (paused)" : "";
-    std::string threads = library_->threads_of(server_);
-    if (library_->deadlock != nullptr && !has_ended_ && !library_->has_threads()) {
+    std::string threads = start_.library->threads_of(start_.server);
+    if (start_.library->deadlock != nullptr && !start_.has_ended && !start_.library->has_threads()) {
         std::array<char, 8192> text{};
         {
             const AdapterCall asked("wavetank_deadlock");
-            const SystemCallTrap trap(library_->is_sealed());
-            [&]() noexcept { library_->deadlock(server_, text.data(), text.size() - 1); }();
+            const SystemCallTrap trap(start_.library->is_sealed());
+            [&]() noexcept { start_.library->deadlock(start_.server, text.data(), text.size() - 1); }();
         }
         for (const std::string_view line : lines_of(text[0] == '\n' ? &text[1] : "")) {
             threads += fmt::format("  {}\n", line);
         }
     }
-    if (!library_->has_started(server_))
+    if (!start_.library->has_started(start_.server))
         return fmt::format("  has not returned from wavetank_create{}\n{}", paused, threads);
     const ServerFacts now = facts();
     if (!can_.shows_state && !now.term) return fmt::format("  runs{}\n{}", paused, threads);
@@ -56,15 +58,15 @@ std::string LibraryServer::text_from(const char* function,
 }
 
 std::string LibraryServer::deadlock() {
-    if (has_ended_) return "";
+    if (start_.has_ended) return "";
     std::string text;
-    if (library_->deadlock != nullptr && library_->has_started(server_)) {
+    if (start_.library->deadlock != nullptr && start_.library->has_started(start_.server)) {
         text = text_from("wavetank_deadlock", [&](char* to, std::size_t size) {
-            library_->deadlock(server_, to, size);
+            start_.library->deadlock(start_.server, to, size);
         });
     }
     if (!text.empty() && text.front() != '\n') return text;
-    const std::string stuck = library_->stuck_threads_of(server_);
+    const std::string stuck = start_.library->stuck_threads_of(start_.server);
     std::string marked;
     for (const std::string_view line : lines_of(stuck)) {
         if (!line.empty()) marked += fmt::format("\n{}{}", kStuckMark, line);
@@ -73,7 +75,7 @@ std::string LibraryServer::deadlock() {
 }
 
 std::string LibraryServer::most_frequent_message() {
-    if (has_ended_ || !library_->has_started(server_)) return "";
+    if (start_.has_ended || !start_.library->has_started(start_.server)) return "";
     std::map<std::string, int> kinds;
     int most = 0;
     std::string found;
@@ -89,9 +91,9 @@ std::string LibraryServer::most_frequent_message() {
 
 std::string LibraryServer::description_of(std::string_view message) {
     const auto of_adapter = [this](std::string_view bytes) {
-        if (library_->describe == nullptr || !library_->has_started(server_)) return std::string();
+        if (start_.library->describe == nullptr || !start_.library->has_started(start_.server)) return std::string();
         return text_from("wavetank_describe", [&](char* text, std::size_t size) {
-            library_->describe(server_, {bytes.data(), bytes.size()}, text, size);
+            start_.library->describe(start_.server, {bytes.data(), bytes.size()}, text, size);
         });
     };
     // The adapter of a kit describes only its own messages.
@@ -136,7 +138,7 @@ void LibraryServer::trace(TraceKind kind, std::string words) {
     world_.trace({kind, node_.id(), {}}, std::move(words));
 }
 
-std::string LibraryServer::changes_between(const wt_state& before, const wt_state& now) const {
+std::string changes_between(const wt_state& before, const wt_state& now, bool shows_only_applied) {
     std::vector<std::string> changes;
     const auto compare = [&](const char* what, uint64_t wt_state::*field) {
         if (before.*field == now.*field) return;
@@ -149,7 +151,7 @@ std::string LibraryServer::changes_between(const wt_state& before, const wt_stat
     if (now.vote != 0 && (before.vote != now.vote || before.term != now.term)) {
         changes.push_back(fmt::format("votes for {}", now.vote));
     }
-    if (!can_.shows_only_applied) {
+    if (!shows_only_applied) {
         compare("last index", &wt_state::last);
         compare("commit", &wt_state::commit);
     }

@@ -13,7 +13,7 @@ namespace {
 // Who types the absolute path of a file into a command has named it. A file of a runtime is
 // readable anyway, and must keep its links.
 void allow_files_of(const std::string& command, std::vector<std::string>* folders) {
-    for (const std::string& word : words_of_command(command)) {
+    for (const std::string& word : shell_words_of(command)) {
         const auto is_below = [&](const char* folder) { return word.starts_with(folder); };
         std::error_code missing;
         if (is_below("/") && std::filesystem::is_regular_file(word, missing) &&
