@@ -70,11 +70,20 @@ constexpr struct {
 // Calls `f` with each number of the record, its name, and its field; null if the schema has none.
 template <class Record, class F>
 void for_each_number(Record& record, const F& f) {
-    const auto visit = [&](const char* name, auto& value) {
-        f(value, name, format::RunRecord::descriptor()->FindFieldByName(name));
+    struct Number {
+        std::string name;
+        uint64_t RunRecord::*value;
+        const google::protobuf::FieldDescriptor* field =
+            format::RunRecord::descriptor()->FindFieldByName(name);
     };
-    for (const RunCount& count : kRunCounts) visit(count.name, record.*count.value);
-    for (const auto& number : kNumbers) visit(number.name, record.*number.value);
+    // The search for a field is slow, and each run's record comes here twice.
+    static const std::vector<Number> kAll = [] {
+        std::vector<Number> all;
+        for (const RunCount& count : kRunCounts) all.push_back({count.name, count.value});
+        for (const auto& number : kNumbers) all.push_back({number.name, number.value});
+        return all;
+    }();
+    for (const Number& number : kAll) f(record.*number.value, number.name, number.field);
 }
 bool has_32_bits(const google::protobuf::FieldDescriptor* field) {
     return field->type() == google::protobuf::FieldDescriptor::TYPE_UINT32;
@@ -163,7 +172,7 @@ void fill(format::RunRecord& out, const RunRecord& record) {
         if (check.is_lost) added.set_lost(true);
     }
     out.set_digest(digest_text(record.digest));
-    for_each_number(record, [&](uint64_t value, const char* name, const auto* field) {
+    for_each_number(record, [&](uint64_t value, const std::string& name, const auto* field) {
         const auto* fields = out.GetReflection();
         if (field == nullptr) {
             if (value == 0) return;
@@ -246,7 +255,7 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
     }
     record.digest = *digest;
     if (in.has_timeline()) record.timeline = timeline_from(in.timeline());
-    for_each_number(record, [&](uint64_t& value, const char* name, const auto* field) {
+    for_each_number(record, [&](uint64_t& value, const std::string& name, const auto* field) {
         for (const format::Count& count : in.other_counts()) {
             if (count.name() == name) value = count.value();
         }

@@ -1,5 +1,5 @@
-// Somebody else's Raft for one run, as the simulator sees it: it makes servers, and says what it has
-// checked by itself. Only this folder knows how a library differs from an executable.
+// Somebody else's Raft for one run, as the simulator sees it: it makes servers, and says what it
+// has checked by itself. Only this folder knows how a library differs from an executable.
 #pragma once
 
 #include <cstdint>

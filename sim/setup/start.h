@@ -10,7 +10,7 @@
 namespace wavetank {
 
 class HostedSystem;  // sim/hosting/hosted_system.h
-class RealServers;  // sim/setup/real_servers.h
+class RealServers;   // sim/setup/real_servers.h
 
 // As many as operations of the timeline can be open at the same time.
 uint32_t extra_clients_for(const std::vector<Step>& timeline);

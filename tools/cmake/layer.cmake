@@ -11,7 +11,7 @@ set(WAVETANK_COLD_LAYERS "^(core/(config|discovery|process|service)|reports|scen
 # Layers whose files include Asio.
 set(WAVETANK_ASIO_LAYERS "^(core/(http|tcp)|tools/(applications/(files/chunks|job_queue/beanstalk)|real|relay|throughput/load))")
 # Layers that work at every event or request.
-set(WAVETANK_HOT_LAYERS "^(core/(base|client|raft|server|wire|applications/key_value)|sim/(check(/(shadow|safety|conformance|clients|library|liveness))?|disk|hosting/library|network|run|storage|timeline|workload|world))$")
+set(WAVETANK_HOT_LAYERS "^(core/(base|client|raft|server|wire|applications/key_value)|sim/(check(/(shadow|safety|conformance|clients|library|liveness))?|disk|hosting/(library|linux|threads)|network|run|storage|timeline|workload|world))$")
 # The oracles call each other many times at each event. The compiler can inline these calls only if
 # it sees them together, so the files of these layers are compiled with those of sim/check.
 set(WAVETANK_ORACLE_LAYERS sim/check/shadow sim/check/safety sim/check/conformance)

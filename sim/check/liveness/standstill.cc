@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "core/base/text.h"
-#include "sim/world/stuck_mark.h"
 #include "sim/observe/findings.h"
 #include "sim/record/oracles.h"
+#include "sim/world/stuck_mark.h"
 
 namespace wavetank {
 namespace {

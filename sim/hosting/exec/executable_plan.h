@@ -8,8 +8,8 @@
 
 #include "core/base/result.h"
 #include "sim/hosting/exec/client_protocol.h"
-#include "sim/hosting/executable.h"
 #include "sim/hosting/exec/text_pattern.h"
+#include "sim/hosting/executable.h"
 #include "sim/hosting/sealed/real_files.h"
 
 namespace wavetank {

@@ -10,7 +10,6 @@
 #include <string>
 
 #include "core/system/wavetank_system.h"
-#include "sim/hosting/trial.h"
 #include "sim/hosting/exec/executable_plan.h"
 #include "sim/hosting/exec/maelstrom/maelstrom_node.h"
 #include "sim/hosting/exec/printed_status.h"
@@ -18,6 +17,7 @@
 #include "sim/hosting/exec/written_values.h"
 #include "sim/hosting/sealed/real_files.h"
 #include "sim/hosting/sealed/sealed_process.h"
+#include "sim/hosting/trial.h"
 
 namespace wavetank {
 

@@ -1,5 +1,5 @@
-// The disk of a library's server: its faults, and the time that its syncs take. The bytes are in the
-// file system of its Linux (library_linux.h).
+// The disk of a library's server: its faults, and the time that its syncs take. The bytes are in
+// the file system of its Linux (library_linux.h).
 #pragma once
 
 #include <cstdint>

@@ -27,7 +27,8 @@ int LibraryFiles::write(const char* name, uint64_t offset, std::string_view byte
         give_name({}, name, file);
     }
     if (!bytes.empty() && linux_.without_faults()->write(*file, offset, bytes) < 0)
-        start_.broken(fmt::format("writes at byte {} of a file, which ext4 does not allow", offset));
+        start_.broken(
+            fmt::format("writes at byte {} of a file, which ext4 does not allow", offset));
     disk_.add_unsynced(bytes.size());
     disk_.on_write(/*is_by_host=*/true);
     return 0;

@@ -7,17 +7,17 @@
 
 namespace wavetank {
 
-void LibraryHoldUps::offer(decltype(wt_hold_ups::begin) to_begin, decltype(wt_hold_ups::end) to_end) {
+void LibraryHoldUps::offer(decltype(wt_hold_ups::begin) to_begin,
+                           decltype(wt_hold_ups::end) to_end) {
     if (start_.library->hold_ups == nullptr) return;
     if (const std::optional<HoldUps>& asked = world_.hold_ups()) {
         requirement();
-        offer_ = {
-            .places = 0,
-            .longest = asked->longest.nanos,
-            .begin = to_begin,
-            .end = to_end,
-            .places_max = asked->places_max,
-            .after_unlocks = asked->after_unlocks ? 1 : 0};
+        offer_ = {.places = 0,
+                  .longest = asked->longest.nanos,
+                  .begin = to_begin,
+                  .end = to_end,
+                  .places_max = asked->places_max,
+                  .after_unlocks = asked->after_unlocks ? 1 : 0};
     }
     update_offer();
     start_.library->hold_ups(&offer_);
@@ -40,7 +40,9 @@ void LibraryHoldUps::begin(uint64_t number, const char* where, bool is_gap) {
     requirement().meet();
     const HoldUp& held = held_[number] = {world_.tracing() ? printable(where) : "", is_gap,
                                           world_.now(), std::nullopt, received_};
-    if (world_.tracing()) world_.trace({TraceKind::Wake, ServerId(start_.id), {}}, "a goroutine is held up " + held.where);
+    if (world_.tracing())
+        world_.trace({TraceKind::Wake, ServerId(start_.id), {}},
+                     "a goroutine is held up " + held.where);
 }
 
 void LibraryHoldUps::end(uint64_t number, const wt_state& now) {

@@ -90,7 +90,8 @@ void LibraryLinux::on_time() {
 
 // A call that is woken meanwhile goes on in a later event.
 void LibraryLinux::go_on() {
-    if (server_.start_.library->has_threads()) return threaded_server_of(server_.start_.server).run();
+    if (server_.start_.library->has_threads())
+        return threaded_server_of(server_.start_.server).run();
     std::vector<uint64_t> tokens;
     for (KitCall& each : start_.waiting) {
         if (std::exchange(each.is_woken, false)) tokens.push_back(each.token);
@@ -123,7 +124,8 @@ bool LibraryLinux::has_promised(bool has_new_term_or_vote) {
     const Tcp::Traffic& traffic = start_.traffic;
     const bool answers = has_new_term_or_vote && traffic.replies && !traffic.got_answer;
     return (answers || (has_synced && traffic.sends)) &&
-           !(server_.start_.library->has_threads() && threaded_server_of(server_.start_.server).is_busy());
+           !(server_.start_.library->has_threads() &&
+             threaded_server_of(server_.start_.server).is_busy());
 }
 
 bool LibraryLinux::has_synced_since_change(bool has_new_term_or_vote) {
@@ -153,7 +155,8 @@ bool LibraryLinux::runs_server() const {
 
 // Without threads, code goes on after wt_stop, and in wavetank_destroy.
 long LibraryLinux::call(SystemCall& call) {
-    if (is_up_ && !server_.start_.has_ended) return attempt(call, !server_.start_.library->has_threads());
+    if (is_up_ && !server_.start_.has_ended)
+        return attempt(call, !server_.start_.library->has_threads());
     if (call.number == SYS_munmap && !is_up_)
         return SystemCallTrap::pass(call.number, call.arguments);
     if (call.number != SYS_write || static_cast<uint32_t>(call.integer(0)) > STDERR_FILENO)
@@ -278,7 +281,8 @@ void LibraryLinux::wake(const void* object) {
 // The runner shows what a run has printed. Complaints about a disk fault are expected, so they go
 // to the trace instead.
 void LibraryLinux::print(std::string_view text, bool is_error) {
-    if (!server_.disk_.has_failed() || !(start_.uses_files || server_.start_.library->has_threads()))
+    if (!server_.disk_.has_failed() ||
+        !(start_.uses_files || server_.start_.library->has_threads()))
         return print_for_server(text, is_error);
     for (const std::string_view line : lines_of(text))
         wt_log(&server_.host_, std::string(line).c_str());
@@ -287,11 +291,9 @@ void LibraryLinux::print(std::string_view text, bool is_error) {
 int LibraryLinux::disk_error(DiskAccess access, uint64_t bytes) {
     if (serves_host_ || !runs_server()) return 0;
     start_.uses_files = true;
-    if (access == DiskAccess::Read)
-        return server_.disk_.fails_read() ? EIO : 0;
+    if (access == DiskAccess::Read) return server_.disk_.fails_read() ? EIO : 0;
     const bool may_fail = access == DiskAccess::Growth || !is_disk_full();
-    if (may_fail && server_.disk_.fails_write())
-        return is_disk_full() ? ENOSPC : EIO;
+    if (may_fail && server_.disk_.fails_write()) return is_disk_full() ? ENOSPC : EIO;
     server_.disk_.add_unsynced(bytes);
     server_.disk_.on_write(/*is_by_host=*/false);
     return 0;

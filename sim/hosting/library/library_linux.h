@@ -44,9 +44,7 @@ class LibraryLinux final : public LinuxHost, public LinuxPort {
     // Does that, too. Returns what is lost, in words.
     std::vector<std::string> crash(CrashCause cause);
     LinuxProcess& process() { return process_.value(); }
-    const InodeRef& first_working_folder() const {
-        return files_.root()->entries.find(kWorkingFolder)->second;
-    }
+    const InodeRef& first_working_folder() const { return files_.first_working_folder(); }
 
     // The files for one call of wt_host, which has its own rules for errors and syncs.
     class FilesOfHost {

@@ -53,7 +53,8 @@ void LibraryServer::look() {
     const bool is_half_changed = (now.role & WT_HALF_CHANGED) != 0;
     const uint32_t role = now.role & ~uint32_t{WT_HALF_CHANGED};
     is_witness_ = role == WT_WITNESS;
-    if (role > WT_LEADER && !is_witness_) start_.broken(fmt::format("has the unknown role {}", now.role));
+    if (role > WT_LEADER && !is_witness_)
+        start_.broken(fmt::format("has the unknown role {}", now.role));
     now.role = is_witness_ ? uint32_t{WT_FOLLOWER} : role;
     if (is_witness_) now.applied = now.commit;
     latest_ = now;
@@ -79,7 +80,9 @@ void LibraryServer::look() {
     if (!is_behind) requests_.on_present_state();
     show(before, is_behind);
     // The thread that copies the state for the adapter may be the one that is held up.
-    if (hold_ups_.any() || start_.library->is_held_up(start_.server) || is_locked(*start_.library, start_.server)) hide();
+    if (hold_ups_.any() || start_.library->is_held_up(start_.server) ||
+        is_locked(*start_.library, start_.server))
+        hide();
 }
 
 // The server waits for its disk, but has sent a message before. If this was an acknowledgement, a
@@ -131,8 +134,8 @@ void LibraryServer::show(const wt_state& before, bool is_behind) {
                      .is_behind = is_behind};
     if (start_.library->claims_durability != nullptr) {
         step.speaks = true;
-        step.is_known =
-            start_.library->claims_durability(start_.server) && !disk_.is_syncing() && !disk_.has_unsynced();
+        step.is_known = start_.library->claims_durability(start_.server) && !disk_.is_syncing() &&
+                        !disk_.has_unsynced();
     }
     if (is_locked(*start_.library, start_.server)) {
         // The next step that shows the log makes up for this one.

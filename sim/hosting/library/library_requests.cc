@@ -21,7 +21,8 @@ uint64_t LibraryRequests::note(const Asker& asker) {
     return number;
 }
 
-LibraryRequests::Call LibraryRequests::take(const ClientRequest& request, const Configuration& members, Term term) {
+LibraryRequests::Call LibraryRequests::take(const ClientRequest& request,
+                                            const Configuration& members, Term term) {
     const bool is_question = request.kind == RequestKind::Query;
     const bool needs_session = !is_question && request.kind != RequestKind::OpenSession;
     if (request.kind >= RequestKind::Status) return order(request, members, term);
@@ -38,8 +39,9 @@ LibraryRequests::Call LibraryRequests::take(const ClientRequest& request, const 
     const Instant time =
         std::max(node_.now().local + kLibraryClockStart, Instant{} + kLibraryClockMin);
     return [this, number, is_question,
-          bytes = encode(LibraryCommand{number, time, is_question, body.bytes()})] {
-        start_.library->request(start_.server, number, {bytes.data(), bytes.size()}, is_question ? 1 : 0);
+            bytes = encode(LibraryCommand{number, time, is_question, body.bytes()})] {
+        start_.library->request(start_.server, number, {bytes.data(), bytes.size()},
+                                is_question ? 1 : 0);
     };
 }
 
@@ -78,7 +80,8 @@ LibraryRequests::Call LibraryRequests::refuse(const ClientRequest& request, cons
     return nullptr;
 }
 
-LibraryRequests::Call LibraryRequests::order(const ClientRequest& request, const Configuration& members, Term term) {
+LibraryRequests::Call LibraryRequests::order(const ClientRequest& request,
+                                             const Configuration& members, Term term) {
     if (start_.library->order == nullptr) return refuse(request, "the library takes no orders");
     const std::optional<Order> order = order_for(request, members);
     if (!order) return refuse(request, "the library cannot do this");
@@ -98,8 +101,9 @@ LibraryRequests::Call LibraryRequests::order(const ClientRequest& request, const
     if (world_.tracing()) {
         constexpr const char* kNames[] = {"",          "WT_TRANSFER", "WT_ADD",
                                           "WT_REMOVE", "WT_SNAPSHOT", "WT_ADD_LEARNER"};
-        world_.trace({TraceKind::Wake, node_.id(), {}}, fmt::format("gets the order {} for server {}", kNames[order->what],
-                                           order->who.value()));
+        world_.trace({TraceKind::Wake, node_.id(), {}},
+                     fmt::format("gets the order {} for server {}", kNames[order->what],
+                                 order->who.value()));
     }
     return [this, number, order] {
         start_.library->order(start_.server, number, order->what, order->who.value());
@@ -107,7 +111,8 @@ LibraryRequests::Call LibraryRequests::order(const ClientRequest& request, const
 }
 
 // A library changes one server at a time. So only the first difference counts.
-std::optional<LibraryRequests::Order> LibraryRequests::order_for(const ClientRequest& request, const Configuration& members) const {
+std::optional<LibraryRequests::Order> LibraryRequests::order_for(
+    const ClientRequest& request, const Configuration& members) const {
     const std::vector<ServerId>& now = members.voters();
     if (request.kind == RequestKind::Transfer) {
         const auto wanted = decode_transfer_request(request.body.bytes());
@@ -139,7 +144,8 @@ LibraryRequests::Call LibraryRequests::take_snapshot() {
     return [this, number] { start_.library->order(start_.server, number, WT_SNAPSHOT, 0); };
 }
 
-std::optional<LibraryRequests::Answer> LibraryRequests::reply(uint64_t request, std::string_view bytes) const {
+std::optional<LibraryRequests::Answer> LibraryRequests::reply(uint64_t request,
+                                                              std::string_view bytes) const {
     std::optional<ClientReply> reply;
     if (start_.library->operation != nullptr) {
         const KvResult result{.ok = bytes.data() != nullptr, .value = std::string(bytes)};
@@ -154,10 +160,11 @@ std::optional<LibraryRequests::Answer> LibraryRequests::reply(uint64_t request, 
 
 // A client stays with a leader that is busy. A deposed one may be busy for as long as it is cut
 // off, and any real client would try another server in the end.
-LibraryRequests::Answer LibraryRequests::refusal(uint64_t request, ServerId leader, Term own_term) const {
+LibraryRequests::Answer LibraryRequests::refusal(uint64_t request, ServerId leader,
+                                                 Term own_term) const {
     const std::optional<uint32_t> newest = current_leader(world_);
-    const bool is_deposed = newest && *newest != node_.position() &&
-                            world_.node(*newest).facts().term > own_term;
+    const bool is_deposed =
+        newest && *newest != node_.position() && world_.node(*newest).facts().term > own_term;
     if (is_deposed && leader.value() == start_.id) leader = ServerId();
     const bool itself = leader.value() == start_.id;
     const ClientReply reply{.status = itself ? ReplyStatus::Busy : ReplyStatus::NotLeader,

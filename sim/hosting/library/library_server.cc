@@ -117,7 +117,9 @@ LibraryServer::LibraryServer(World& world, Node& node, const Node::Setup& setup,
       disk_(world, node, start_, setup.disk.on_crash),
       host_(make_host()),
       linux_(*this, cluster_->connections, options_of_linux(setup)),
-      files_(start_, disk_, linux_, libraries_.first->handles(WT_DISK_ERRORS) && libraries_.later->handles(WT_DISK_ERRORS)) {
+      files_(
+          start_, disk_, linux_,
+          libraries_.first->handles(WT_DISK_ERRORS) && libraries_.later->handles(WT_DISK_ERRORS)) {
     host_.server = this;
     host_.id = setup.options.id.value();
     const Configuration& of_cluster = world.committed_configuration().configuration;
@@ -150,10 +152,11 @@ LibraryServer::~LibraryServer() {
 
 InsideServer LibraryServer::inside(const char* adapter_function) {
     // A server with threads turns the trap on by itself.
-    return InsideServer(&host_, {.process = start_.library->is_sealed() ? &linux_.process() : nullptr,
-                                 .traps = start_.library->is_sealed() && !start_.library->has_threads(),
-                                 .traps_cycles = start_.library->may_read_cycles(),
-                                 .adapter_function = adapter_function});
+    return InsideServer(&host_,
+                        {.process = start_.library->is_sealed() ? &linux_.process() : nullptr,
+                         .traps = start_.library->is_sealed() && !start_.library->has_threads(),
+                         .traps_cycles = start_.library->may_read_cycles(),
+                         .adapter_function = adapter_function});
 }
 
 void LibraryServer::destroy() {
@@ -164,8 +167,7 @@ void LibraryServer::destroy() {
 
 void LibraryStart::broken(const std::string& what) const {
     SystemCallTrap::end();
-    std::fprintf(stderr, "server %u breaks a rule of wavetank_system.h: it %s\n", id,
-                 what.c_str());
+    std::fprintf(stderr, "server %u breaks a rule of wavetank_system.h: it %s\n", id, what.c_str());
     std::abort();
 }
 
@@ -189,8 +191,8 @@ bool LibraryServer::start(const Recovered&) {
     alarm_.reset();
     start_.has_ended = stops_ = was_left_ = leaves_its_term_ = false;
     const std::optional<uint64_t> damage = disk_.start();
-    start_.library =
-        (start_.library == nullptr ? libraries_.first : libraries_.later)->for_a_start(world_, linux_);
+    start_.library = (start_.library == nullptr ? libraries_.first : libraries_.later)
+                         ->for_a_start(world_, linux_);
     cluster_->connections.servers = world_.servers();
     linux_.start(damage);
     hold_ups_.offer(
@@ -203,7 +205,8 @@ bool LibraryServer::start(const Recovered&) {
         });
     world_.begin_input(world_.given_input());
     enter([this] { start_.server = start_.library->create(&host_); });
-    if (was_left_) start_.server = this;  // it runs until its acts come to the stop, and gets no call
+    if (was_left_)
+        start_.server = this;  // it runs until its acts come to the stop, and gets no call
     if (start_.server != nullptr) {
         carry_out();
         return true;
@@ -337,7 +340,8 @@ void LibraryServer::on_written() {
         return call([this, sync, number] {
             if (sync.is_of_linux) return linux_.on_synced(number, sync.fails);
             if (linux_.is_of_kit()) linux_.count_ended_sync(sync.fails);
-            (sync.fails ? start_.library->sync_failed : start_.library->synced)(start_.server, *sync.token);
+            (sync.fails ? start_.library->sync_failed : start_.library->synced)(start_.server,
+                                                                                *sync.token);
         });
     }
     CHECK(!acts_.empty() && std::holds_alternative<Sync>(acts_.front()));
@@ -352,8 +356,6 @@ void LibraryServer::carry_out() {
             stops_ = std::holds_alternative<Stop>(acts_.front());
             if (stops_) return;
             carry_out(acts_.front());
-            const auto* send = std::get_if<SendMessage>(&acts_.front());
-            has_sent_ |= send != nullptr && !LibraryMessage::of(send->bytes).is_tcp;
             const auto* sync = std::get_if<Sync>(&acts_.front());
             if (sync == nullptr || sync->token) continue;
             if (has_sent_) look_at_log();
@@ -374,17 +376,18 @@ void LibraryServer::carry_out() {
     }
 }
 
-void LibraryServer::carry_out(const Act& act) {
+void LibraryServer::carry_out(Act& act) {
     if (const auto* sync = std::get_if<Sync>(&act)) {
         disk_.begin(*sync);
-    } else if (const auto* send = std::get_if<SendMessage>(&act)) {
-        if (!node_.message_leaves()) return;
+    } else if (auto* send = std::get_if<SendMessage>(&act)) {
         const auto [is_tcp, own] = LibraryMessage::of(send->bytes);
+        has_sent_ |= !is_tcp;
+        if (!node_.message_leaves()) return;
         const bool is_bare = is_tcp && has_only_acknowledgements(own);
         world_.send_bytes(node_.position(), send->to, send->bytes, words_of_message(send->bytes),
                           is_bare);
         if (!is_bare && (start_.library->describe != nullptr || is_tcp))
-            last_sent_.push_back(send->bytes);
+            last_sent_.push_back(std::move(send->bytes));
         if (last_sent_.size() > kSentKept) last_sent_.pop_front();
     } else if (const auto* applied = std::get_if<Applied>(&act)) {
         if (world_.observer() == nullptr) return;
@@ -429,7 +432,8 @@ void LibraryServer::set_deadline() {
 void LibraryServer::send(uint32_t to, std::string_view message) {
     if (start_.has_ended) return;
     if (to == 0 || to > world_.servers()) start_.broken(fmt::format("sends to server {}", to));
-    if (start_.library->receive == nullptr) start_.broken("calls wt_send, but does not export wavetank_receive");
+    if (start_.library->receive == nullptr)
+        start_.broken("calls wt_send, but does not export wavetank_receive");
     acts_.emplace_back(SendMessage{ServerId(to), LibraryMessage{false, message}.on_network()});
 }
 
@@ -504,8 +508,8 @@ wt_bytes LibraryServer::apply(LogIndex index, std::string_view bytes) {
     if (start_.has_ended) return bytes_of(answer_);
     const std::optional<LibraryCommand> command = decode_library_command(bytes);
     if (!command) {
-        start_.broken(fmt::format("applies {} bytes at index {}, which no client has sent", bytes.size(),
-                           index.value()));
+        start_.broken(fmt::format("applies {} bytes at index {}, which no client has sent",
+                                  bytes.size(), index.value()));
     }
     if (index && index <= applied_) {
         start_.broken(fmt::format("applies index {} after {}", index.value(), applied_.value()));

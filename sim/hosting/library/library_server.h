@@ -24,11 +24,11 @@
 #include "core/raft/options.h"
 #include "core/server/replicated_state.h"
 #include "sim/hosting/library/fork_at_stop.h"
-#include "sim/hosting/library/library_libc.h"
-#include "sim/hosting/library/library_linux.h"
 #include "sim/hosting/library/library_disk.h"
 #include "sim/hosting/library/library_files.h"
 #include "sim/hosting/library/library_hold_ups.h"
+#include "sim/hosting/library/library_libc.h"
+#include "sim/hosting/library/library_linux.h"
 #include "sim/hosting/library/library_requests.h"
 #include "sim/hosting/library/library_start.h"
 #include "sim/network/network.h"
@@ -77,7 +77,9 @@ class LibraryServer final : public HostedServer {
     bool goes_on_after_error() const override { return disk_.has_failed(); }
     std::optional<Error> change_disk(const DiskChange& change, HostedServer* source) override;
     void on_disk_speed() override;
-    DiskState disk_state() const override { return disk_.is_lost() ? DiskState::Lost : DiskState::Sound; }
+    DiskState disk_state() const override {
+        return disk_.is_lost() ? DiskState::Lost : DiskState::Sound;
+    }
     std::string describe() const override;
     std::string deadlock() override;
     std::string most_frequent_message() override;
@@ -139,7 +141,7 @@ class LibraryServer final : public HostedServer {
     void call(std::function<void()> what);
     void pass(ServerId from, std::string_view message);
     void carry_out();
-    void carry_out(const Act& act);
+    void carry_out(Act& act);
     // library_look.cc
     void look();
     void hide();
@@ -179,17 +181,17 @@ class LibraryServer final : public HostedServer {
     Duration ahead_;             // how long the server waits for syncs among them
     bool has_sent_ = false;      // a message, in the present event
     bool has_received_ = false;  // the same
-    bool owes_log_ = false;  // it may have changed while the library could not show it
-    wt_state latest_{};      // like seen_, but also if it is half changed
+    bool owes_log_ = false;      // it may have changed while the library could not show it
+    wt_state latest_{};          // like seen_, but also if it is half changed
     struct Waiting {
         std::function<void()> call;
         TraceEvent input;
     };
-    std::deque<Waiting> waiting_;  // events that came while it was busy
-    MessageLoad unread_;           // the messages among them
+    std::deque<Waiting> waiting_;   // events that came while it was busy
+    MessageLoad unread_;            // the messages among them
     bool ends_on_purpose_ = false;  // its disk was sound when the library called `stop`
     bool stops_ = false;            // the server has come to that call
-    std::optional<int64_t> alarm_;    // on the library's clock
+    std::optional<int64_t> alarm_;  // on the library's clock
     // A library has a clock that never goes back. So what the node's clock was set back is added.
     // The same happens if its syncs take less time than it was told.
     Instant last_clock_ = Instant{} + (kLibraryClockMin - kLibraryClockStart);  // of the node

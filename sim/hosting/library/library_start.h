@@ -10,9 +10,9 @@
 namespace wavetank {
 
 struct LibraryStart {
-    uint32_t id = 0;                                   // of the server
+    uint32_t id = 0;                                    // of the server
     std::shared_ptr<const SystemLibrary> library = {};  // that it runs, or ran last
-    void* server = nullptr;                            // null while it is down
+    void* server = nullptr;                             // null while it is down
     bool has_ended = false;  // the library has called `stop`, so nothing that it does has an effect
 
     // The library has broken a rule of its interface. Ends the process, as a failed CHECK does.

@@ -9,8 +9,8 @@
 
 #include "core/base/text.h"
 #include "sim/hosting/library/library_server.h"
-#include "sim/world/stuck_mark.h"
 #include "sim/hosting/loader/system_call_trap.h"
+#include "sim/world/stuck_mark.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -20,12 +20,15 @@ std::string LibraryServer::describe() const {
     if (!running()) return "  down\n";
     const char* paused = node_.paused() ? " (paused)" : "";
     std::string threads = start_.library->threads_of(start_.server);
-    if (start_.library->deadlock != nullptr && !start_.has_ended && !start_.library->has_threads()) {
+    if (start_.library->deadlock != nullptr && !start_.has_ended &&
+        !start_.library->has_threads()) {
         std::array<char, 8192> text{};
         {
             const AdapterCall asked("wavetank_deadlock");
             const SystemCallTrap trap(start_.library->is_sealed());
-            [&]() noexcept { start_.library->deadlock(start_.server, text.data(), text.size() - 1); }();
+            [&]() noexcept {
+                start_.library->deadlock(start_.server, text.data(), text.size() - 1);
+            }();
         }
         for (const std::string_view line : lines_of(text[0] == '\n' ? &text[1] : "")) {
             threads += fmt::format("  {}\n", line);
@@ -91,7 +94,8 @@ std::string LibraryServer::most_frequent_message() {
 
 std::string LibraryServer::description_of(std::string_view message) {
     const auto of_adapter = [this](std::string_view bytes) {
-        if (start_.library->describe == nullptr || !start_.library->has_started(start_.server)) return std::string();
+        if (start_.library->describe == nullptr || !start_.library->has_started(start_.server))
+            return std::string();
         return text_from("wavetank_describe", [&](char* text, std::size_t size) {
             start_.library->describe(start_.server, {bytes.data(), bytes.size()}, text, size);
         });

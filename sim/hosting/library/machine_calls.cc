@@ -14,6 +14,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sim/hosting/library/library_libc.h"
@@ -144,14 +145,15 @@ uintptr_t machine_replacement(std::string_view name) {
 }
 
 void hide_real_variables() {
-    constexpr std::string_view kHidden =
-        " TMPDIR TMP TEMP TEMPDIR TEST_TMPDIR OLDPWD RUST_BACKTRACE RUST_LIB_BACKTRACE ";
+    constexpr std::string_view kHidden[] = {
+        "TMPDIR",      "TMP",    "TEMP",           "TEMPDIR",
+        "TEST_TMPDIR", "OLDPWD", "RUST_BACKTRACE", "RUST_LIB_BACKTRACE"};
     keep_variables();
     for (const std::string_view variable : *first_variables) {
-        const std::string name(variable.substr(0, variable.find('=')));
-        if (kHidden.find(" " + name + " ") != kHidden.npos || name.starts_with("XDG_") ||
+        const std::string_view name = variable.substr(0, variable.find('='));
+        if (std::ranges::count(kHidden, name) > 0 || name.starts_with("XDG_") ||
             name.ends_with("_proxy") || name.ends_with("_PROXY"))
-            ::unsetenv(name.c_str());
+            ::unsetenv(std::string(name).c_str());
     }
     for (const char* name : {"HOME", "PWD"}) ::setenv(name, "/data", 1);
 }
@@ -159,9 +161,11 @@ void hide_real_variables() {
 void reset_machine_calls() {
     rand48_of_run = {};
     if (!first_variables) return;
-    ::clearenv();
-    for (char* each : *first_variables) ::putenv(each);
-    first_variables.reset();
+    // It is never destroyed, because the environment is read until the process ends.
+    static auto* const restored = new std::vector<char*>();
+    *restored = *std::exchange(first_variables, std::nullopt);
+    restored->push_back(nullptr);
+    environ = restored->data();
 }
 
 }  // namespace wavetank

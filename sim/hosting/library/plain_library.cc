@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <mutex>
 #include <new>
+#include <optional>
 #include <set>
 
 #include "core/base/text.h"
@@ -164,6 +165,22 @@ void give_back(KeptCopy& kept) {
     while (!keys_of_copies.empty()) delete_key(*keys_of_copies.begin());
 }
 
+// Nothing if the library can be copied.
+std::optional<Result<PlainLibrary>> open_without_copy(const std::string& file) {
+    const ElfFile elf(file);
+    if (elf.exported("crosscall2") != nullptr) {
+        is_c_guarded = guard_c_library(judge_call_of_cgo);
+        return open_original(file, false, replacement_in_go);
+    }
+    if (!has_sanitizer(elf)) return std::nullopt;
+    if (::dlsym(RTLD_DEFAULT, "__sanitizer_print_stack_trace") == nullptr) {
+        return Error{
+            "its sanitizer must be loaded first; for gcc's, begin the command with LD_PRELOAD=$(cc "
+            "-print-file-name=libasan.so)"};
+    }
+    return open_original(file, true, replacement_in_sealed_original);
+}
+
 }  // namespace
 
 bool has_other_threads() {
@@ -173,19 +190,9 @@ bool has_other_threads() {
 }
 
 Result<PlainLibrary> open_plain_library(const std::string& file) {
-    const ElfFile elf(file);
-    if (elf.exported("crosscall2") != nullptr) {
-        is_c_guarded = guard_c_library(judge_call_of_cgo);
-        hide_real_variables();
-        return open_original(file, false, replacement_in_go);
+    if (kept_copy_of(file) == nullptr) {
+        if (auto original = open_without_copy(file)) return *std::move(original);
     }
-    hide_real_variables();
-    if (has_sanitizer(elf) && ::dlsym(RTLD_DEFAULT, "__sanitizer_print_stack_trace") == nullptr) {
-        return Error{
-            "its sanitizer must be loaded first; for gcc's, begin the command with LD_PRELOAD=$(cc "
-            "-print-file-name=libasan.so)"};
-    }
-    if (has_sanitizer(elf)) return open_original(file, true, replacement_in_sealed_original);
     const Result<KeptCopy*> free =
         free_copy_of(file, replacement_in_sealed_copy, LibraryCopy::Threads::Real);
     // The loader says what is wrong with the file.
@@ -196,17 +203,17 @@ Result<PlainLibrary> open_plain_library(const std::string& file) {
     kept.copy->reset();
     const InsideServer loading = outside_of_servers(true, kept.copy->may_read_cycles());
     kept.copy->construct();
-    if (void* set = ::dlsym(kept.copy->handle(), "_ZSt13set_terminatePFvvE")) {
+    if (void* set = kept.copy->exported("_ZSt13set_terminatePFvvE")) {
         terminate_of_copy = reinterpret_cast<std::terminate_handler (*)(std::terminate_handler)>(
             set)(terminate_in_either);
     }
     // Our handler tells the runner that a lack of memory is no failure of the library.
-    if (void* set = ::dlsym(kept.copy->handle(), "_ZSt15set_new_handlerPFvvE")) {
+    if (void* set = kept.copy->exported("_ZSt15set_new_handlerPFvvE")) {
         reinterpret_cast<std::new_handler (*)(std::new_handler)>(set)(std::get_new_handler());
     }
-    return PlainLibrary{{kept.copy->handle(), [&kept](void*) { give_back(kept); }},
-                        true,
-                        kept.copy->may_read_cycles()};
+    return PlainLibrary{.handle = {&kept, [&kept](void*) { give_back(kept); }},
+                        .may_read_cycles = kept.copy->may_read_cycles(),
+                        .copy = kept.copy.get()};
 }
 
 }  // namespace wavetank

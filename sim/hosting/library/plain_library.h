@@ -13,13 +13,17 @@
 
 namespace wavetank {
 
+class LibraryCopy;
+
 struct PlainLibrary {
-    // For dlsym. The constructors have run; the destructors run when it is released.
+    // The constructors have run; the destructors run when it is released. Without a copy, it is for
+    // dlsym.
     std::shared_ptr<void> handle;
     // Its system calls go to the simulated Linux. Otherwise it runs other threads or processes, and
     // has its own way to do that: the kit for Go, and the adapter for Maelstrom.
     bool is_sealed = true;
     bool may_read_cycles = is_sealed;  // see LibraryCopy
+    const LibraryCopy* copy = nullptr;
 };
 // `file` is an absolute path.
 Result<PlainLibrary> open_plain_library(const std::string& file);

@@ -27,7 +27,8 @@ auto call_outside_of_servers(Function* function, Arguments... arguments) {
 
 template <class Function>
 bool SystemLibrary::find(const char* name, Function* function) {
-    *function = reinterpret_cast<Function>(::dlsym(handle_, name));
+    *function = reinterpret_cast<Function>(copy_ != nullptr ? copy_->exported(name)
+                                                            : ::dlsym(plain_.get(), name));
     return *function != nullptr;
 }
 
@@ -88,18 +89,18 @@ Result<std::unique_ptr<SystemLibrary>> SystemLibrary::load(const std::string& pa
     library->has_threads_ = library->is_sealed_ = has_threads;
     begin_loading_linux();
     reset_linux_calls();
+    hide_real_variables();
     if (has_threads) {
-        hide_real_variables();
         const Result<const LibraryCopy*> copy = any_copy_of(file);
         if (!copy.ok()) return failure(copy.error());
-        library->handle_ = copy.value()->handle();
+        library->copy_ = copy.value();
         library->may_read_cycles_ = copy.value()->may_read_cycles();
     } else {
         const Result<PlainLibrary> plain = open_plain_library(file);
         CycleCounterTrap::end();
         if (!plain.ok()) return failure(plain.error());
         library->plain_ = plain.value().handle;
-        library->handle_ = library->plain_.get();
+        library->copy_ = plain.value().copy;
         library->is_sealed_ = plain.value().is_sealed;
         library->may_read_cycles_ = plain.value().may_read_cycles;
     }
@@ -109,9 +110,9 @@ Result<std::unique_ptr<SystemLibrary>> SystemLibrary::load(const std::string& pa
     return library;
 }
 
-// Only the library that was loaded has a handle, not its starts.
+// Only the library that was loaded has its code, not its starts.
 SystemLibrary::~SystemLibrary() {
-    if (handle_ == nullptr) return;
+    if (copy_ == nullptr && plain_ == nullptr) return;
     plain_.reset();
     CycleCounterTrap::end();
     reset_machine_calls();

@@ -15,6 +15,7 @@
 
 namespace wavetank {
 
+class LibraryCopy;
 class LinuxPort;
 
 class SystemLibrary {
@@ -109,11 +110,10 @@ class SystemLibrary {
     // Returns the name of one that is missing; or null.
     const char* find_all(bool has_threads);
 
-    void* handle_ = nullptr;
-    std::shared_ptr<void>
-        plain_;  // the same handle, if the library has no threads (plain_library.h)
+    const LibraryCopy* copy_ = nullptr;  // null: it is loaded as usual, or is part of the program
+    std::shared_ptr<void> plain_;        // see PlainLibrary::handle; null if it has threads
     std::string path_;
-    bool has_threads_ = false;  // then its handle is of a copy, which is never closed
+    bool has_threads_ = false;
     bool is_sealed_ = false;
     bool may_read_cycles_ = false;
     int options_of_threads_ = 0;

@@ -1,7 +1,6 @@
 // A call returns before its thread has ended, so the thread gets its own copy of all bytes.
 #include "sim/hosting/library/threaded_library.h"
 
-#include <dlfcn.h>
 #include <fmt/format.h>
 
 #include <cstdlib>
@@ -34,7 +33,7 @@ struct ThreadedStart {
     KeptCopy& kept;
     template <class Function>
     Function* exported(const char* name) const {
-        return reinterpret_cast<Function*>(::dlsym(kept.copy->handle(), name));
+        return reinterpret_cast<Function*>(kept.copy->exported(name));
     }
     decltype(&wavetank_receive) receive = exported<decltype(wavetank_receive)>("wavetank_receive");
     decltype(&wavetank_request) request = exported<decltype(wavetank_request)>("wavetank_request");
@@ -151,6 +150,8 @@ void pass_deadlock(void* server, char* text, std::size_t size) {
 }  // namespace
 
 bool asks_for_threads(const std::string& file) {
+    if (const LibraryCopy* copy = kept_copy_of(file))
+        return copy->threads() == LibraryCopy::Threads::Simulated;
     return ElfFile(file).exported("wavetank_threads") != nullptr;
 }
 

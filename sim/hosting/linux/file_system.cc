@@ -50,9 +50,11 @@ void add_part(Changes& to, const SimDisk::File::Change& write, uint64_t begin, u
 }
 
 // Leaves the changes of the range up to this number in its file, and returns the others.
+// Requires that it has some.
 Changes set_others_aside(const FileSystem::Range& range, uint64_t until) {
     Changes others;
     Changes& own = range.file->data.changes;
+    if (range.begin == 0 && range.end >= kFileBytesMax && own.back().number <= until) return others;
     for (SimDisk::File::Change& change : std::exchange(own, {})) {
         const bool is_within =
             range.begin <= change.offset && change.offset + change.bytes.size() <= range.end;
@@ -101,11 +103,20 @@ FileSystem::FileSystem(LinuxHost& host, const LinuxOptions& options)
       }) {
     root_->parent = root_.get();
     root_->links = 1;
+    provide(*root_, std::string(kWorkingFolder), S_IFDIR | 0755, false);
+}
+
+// Most libraries make no system call, and these folders would cost a tenth of their short runs.
+const InodeRef& FileSystem::root() {
+    if (!std::exchange(has_usual_folders_, true)) provide_usual_folders();
+    return root_;
+}
+
+void FileSystem::provide_usual_folders() {
     constexpr mode_t kFolder = S_IFDIR | 0755;
     const auto link = [](Inode& folder, const std::string& name, const std::string& target) {
         provide(folder, name, S_IFLNK | 0777, folder.is_in_memory).target = target;
     };
-    provide(*root_, std::string(kWorkingFolder), kFolder, false);
     for (const char* name : {"tmp", "home", "mnt", "opt", "root", "srv"})
         provide(*root_, name, kFolder, false);
     for (const char* name : {"etc", "usr"})
@@ -307,8 +318,9 @@ void FileSystem::store(const Range& range, uint64_t until, std::optional<CrashRu
         has_data |= change.bytes.find_first_not_of('\0') != std::string::npos;
     }
     // If no data is stored, what an earlier sync has written is the end of the file now.
-    file.synced_from.erase(file.synced_from.lower_bound(from), file.synced_from.end());
-    if ((has_data && !failure) || file.synced_from.empty()) file.synced_from.insert(from);
+    while (!file.synced_from.empty() && file.synced_from.back() >= from)
+        file.synced_from.pop_back();
+    if ((has_data && !failure) || file.synced_from.empty()) file.synced_from.push_back(from);
     if (failure == CrashRule::InOrder)
         std::erase_if(changes, [this](const auto& each) { return each.number > kept_until_; });
     if (!failure || failure == CrashRule::InOrder) disk_.sync(file.data);
@@ -489,8 +501,7 @@ void FileSystem::damage(uint64_t chance) {
     uint64_t all = 0;
     visit_below(*root_, [&](const Inode&, const std::string&, Inode& file) {
         if (file.synced_from.empty()) return;
-        older_parts.emplace_back(&file,
-                                 std::min(*file.synced_from.rbegin(), file.data.seen.size()));
+        older_parts.emplace_back(&file, std::min(file.synced_from.back(), file.data.seen.size()));
         all += older_parts.back().second;
     });
     uint64_t place = all == 0 ? 0 : below(chance, all);

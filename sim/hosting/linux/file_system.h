@@ -26,7 +26,11 @@ class FileSystem {
     FileSystem(const FileSystem&) = delete;
     FileSystem& operator=(const FileSystem&) = delete;
 
-    const InodeRef& root() const { return root_; }
+    const InodeRef& root();
+    // Requires that no system call has been made yet.
+    const InodeRef& first_working_folder() const {
+        return root_->entries.find(kWorkingFolder)->second;
+    }
     const LinuxOptions& options() const { return options_; }
     // A file or folder without a name.
     InodeRef make_inode(mode_t mode, bool is_in_memory);
@@ -89,6 +93,7 @@ class FileSystem {
         uint64_t last = 0;                // change before it
         std::set<InodeRef> changed = {};  // before the next pause; their order has no effect
     };
+    void provide_usual_folders();
     void undo_paused_changes();
     static void show(const UnsyncedNames::Change& change);
     // Calls `visit` for all that the folder shows, also below it, with each one's folder and name.
@@ -111,6 +116,7 @@ class FileSystem {
     uint64_t inodes_ = 0;
     uint64_t inodes_in_memory_ = 0;
     InodeRef root_;
+    bool has_usual_folders_ = false;
     UnsyncedNames names_;
     std::deque<Sync> syncs_;
     std::deque<Pause> pauses_;

@@ -5,7 +5,6 @@
 
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -48,8 +47,8 @@ struct Inode : std::enable_shared_from_this<Inode> {
     bool awaits_name = false;     // O_TMPFILE
     uint64_t unsynced_bytes = 0;  // in `data.changes`
     bool is_stale = false;        // it shows bytes that no sync will store
-    // Where the data of each sync begins that is still in the file.
-    std::set<uint64_t> synced_from;
+    // Where the data of each sync begins that is still in the file, in ascending order.
+    std::vector<uint64_t> synced_from;
     // While it is mapped into memory: a real file with the same bytes, which the mappings share.
     int mirror = -1;
     bool mirror_may_differ = false;  // it was mapped for writing

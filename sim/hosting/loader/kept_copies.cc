@@ -17,6 +17,13 @@ std::map<std::string, KeptLibrary>* kept_libraries = nullptr;
 
 }  // namespace
 
+const LibraryCopy* kept_copy_of(const std::string& file) {
+    if (kept_libraries == nullptr) return nullptr;
+    const auto found = kept_libraries->find(file);
+    if (found == kept_libraries->end() || found->second.copies.empty()) return nullptr;
+    return found->second.copies.front().copy.get();
+}
+
 const ElfFile* original_of_copy_at(const void* base) {
     if (kept_libraries == nullptr) return nullptr;
     for (const auto& [file, library] : *kept_libraries) {

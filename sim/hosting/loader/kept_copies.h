@@ -20,6 +20,9 @@ Result<KeptCopy*> free_copy_of(const std::string& file,
                                const LibraryCopy::Replacements& replacements,
                                LibraryCopy::Threads threads);
 
+// Null if the file has no copy yet. To ask one is much faster than a look into the file.
+const LibraryCopy* kept_copy_of(const std::string& file);
+
 // See LibraryCopy::original_at. A copy has no names of functions.
 const ElfFile* original_of_copy_at(const void* base);
 

@@ -169,6 +169,12 @@ Result<std::unique_ptr<LibraryCopy>> LibraryCopy::load(const std::vector<Library
     return copy;
 }
 
+void* LibraryCopy::exported(const char* name) const {
+    const auto [known, is_new] = exports_.try_emplace(name);
+    if (is_new) known->second = ::dlsym(parts_.front().handle, name);
+    return known->second;
+}
+
 uint64_t LibraryCopy::libraries_added() {
     return added_by_copies;
 }
@@ -310,8 +316,9 @@ void LibraryCopy::keep_globals(const Part& part) {
 
 void LibraryCopy::reset() {
     for (const Globals& globals : globals_) {
-        char* zeros = std::ranges::copy(globals.bytes, globals.begin).out;
-        if (::madvise(zeros, globals.zeros, MADV_DONTNEED) != 0)
+        char* zeros = globals.begin + globals.bytes.copy(globals.begin, globals.bytes.size());
+        // A few pages are cleared faster than Linux maps new ones.
+        if (globals.zeros <= 8 * kPageBytes || ::madvise(zeros, globals.zeros, MADV_DONTNEED) != 0)
             std::memset(zeros, 0, globals.zeros);
     }
     if (threads_ == Threads::Simulated) return;

@@ -36,7 +36,9 @@ class LibraryCopy {
     // How many libraries all copies have added to this process.
     static uint64_t libraries_added();
 
-    void* handle() const { return parts_.front().handle; }  // for dlsym
+    Threads threads() const { return threads_; }
+    // As dlsym(3), but it remembers the answer. Requires a `name` that is never freed.
+    void* exported(const char* name) const;
     // False if its code surely has no instruction that reads the processor's clock.
     bool may_read_cycles() const { return may_read_cycles_; }
     // All globals are again as before their constructors. With real threads, so are the
@@ -103,7 +105,9 @@ class LibraryCopy {
     std::vector<Globals> globals_;
     std::string locals_;
     std::size_t alignment_ = alignof(std::max_align_t);
-    mutable std::map<uintptr_t, Place> places_;  // that were asked for
+    // These two have what was asked for. Their order has no effect.
+    mutable std::map<uintptr_t, Place> places_;
+    mutable std::map<const char*, void*> exports_;
 };
 
 }  // namespace wavetank

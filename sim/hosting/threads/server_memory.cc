@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <cwchar>
 #include <map>
 #include <new>
 #include <utility>
@@ -149,8 +150,10 @@ bool ServerHeap::release(void* block) {
     BlockHeader& header = header_of(block);
     if (header.mark != kInUse || header.size_number >= free_.size()) return false;
     header.mark = 0;
-    // A thread that still uses the object then finds no valid pointers in it.
-    std::memset(block, 0xdd, std::min<std::size_t>(size_of(block), 256));
+    // A thread that still uses the object then finds no valid pointers in it. For memset, g++
+    // would use an instruction that is slow for so few bytes.
+    std::wmemset(static_cast<wchar_t*>(block), static_cast<wchar_t>(0xdddddddd),
+                 std::min<std::size_t>(size_of(block), 256) / sizeof(wchar_t));
     free_[header.size_number].push_back(reinterpret_cast<std::byte*>(&header) - header.padding);
     return true;
 }

@@ -4,11 +4,11 @@
 #include <algorithm>
 
 #include "reports/causes.h"
+#include "sim/hosting/crash_place.h"
 #include "sim/record/oracles.h"
 #include "sim/record/run_end.h"
 #include "tools/runner/saved_failures.h"
 #include "tools/runner/shrink/situation.h"
-#include "sim/hosting/crash_place.h"
 
 namespace wavetank {
 namespace {
