@@ -39,8 +39,8 @@ int set_own_variable(const char* name, const char* value, int replaces) {
         return each.substr(0, each.find('=')) == name;
     };
     if (replaces == 0 && std::ranges::any_of(present_variables(), has_name)) return 0;
-    return replace_variable(
-        name, own_state().texts.emplace_back(name).append("=").append(value).data());
+    return replace_variable(name,
+                            own_state().texts.emplace_back(name).append("=").append(value).data());
 }
 int put_own_variable(char* text) {
     const char* sign = std::strchr(text, '=');
