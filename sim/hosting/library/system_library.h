@@ -11,18 +11,17 @@
 #include "core/system/wavetank_system.h"
 #include "core/system/wavetank_threads.h"
 #include "sim/world/capabilities.h"
+#include "sim/world/node.h"
 
 namespace wavetank {
 
-class World;
+class LibraryCopy;
 class LinuxPort;
 
 class SystemLibrary {
  public:
     // The error says what is missing.
     static Result<std::unique_ptr<SystemLibrary>> load(const std::string& path);
-    // How many libraries stay in this process on purpose. They keep nothing from run to run.
-    static uint64_t libraries_kept();
     // For functions that are part of the program.
     SystemLibrary() = default;
     ~SystemLibrary();
@@ -111,11 +110,10 @@ class SystemLibrary {
     // Returns the name of one that is missing; or null.
     const char* find_all(bool has_threads);
 
-    void* handle_ = nullptr;
-    std::shared_ptr<void>
-        plain_;  // the same handle, if the library has no threads (plain_library.h)
+    const LibraryCopy* copy_ = nullptr;  // null: it is loaded as usual, or is part of the program
+    std::shared_ptr<void> plain_;        // see PlainLibrary::handle; null if it has threads
     std::string path_;
-    bool has_threads_ = false;  // then its handle is of a copy, which is never closed
+    bool has_threads_ = false;
     bool is_sealed_ = false;
     bool may_read_cycles_ = false;
     int options_of_threads_ = 0;
@@ -134,5 +132,8 @@ struct Libraries {
         return capabilities_of_library(both);
     }
 };
+
+// For Node::Setup::server: the servers of one world. The libraries must outlive it.
+Node::MakeServer library_servers(const Libraries& libraries);
 
 }  // namespace wavetank

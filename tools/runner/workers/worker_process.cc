@@ -22,8 +22,8 @@
 #include "core/base/bytes.h"
 #include "core/base/failed_check.h"
 #include "core/base/text.h"
-#include "sim/hosting/loader/system_call_trap.h"
-#include "tools/runner/workers/crash_place.h"
+#include "sim/hosting/crash_place.h"
+#include "sim/hosting/host_process.h"
 #include "tools/runner/workers/process_end.h"
 
 namespace wavetank {
@@ -110,7 +110,7 @@ RunProgress* progress_of_worker = nullptr;
 pid_t process_of_worker = 0;
 
 void note_failed_check(CheckedCode code, const char* words) {
-    SystemCallTrap::end();
+    end_simulated_calls();
     RunProgress& progress = *progress_of_worker;
     const bool is_own =
         code == CheckedCode::Simulator || (code == CheckedCode::Core && !progress.tests_core);
