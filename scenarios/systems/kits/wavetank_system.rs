@@ -20,6 +20,7 @@ pub const NO_DEMOTION: i32 = 8;
 pub const DISK_ERRORS: i32 = 1;
 pub const DISK_DAMAGE: i32 = 2;
 pub const SHOWS_ONLY_APPLIED: i32 = 1;
+pub const NO_MACHINE_CALLS: i32 = 2;
 pub const REPLACES_USELESS_LEADERS: i32 = 8;
 pub const COMPLETES_ORDERS: i32 = 16;
 pub const STOPS_ON_PURPOSE: i32 = 128;
