@@ -21,6 +21,7 @@ type server struct {
 	node    *raft.RawNode
 	storage *raft.MemoryStorage
 	journal *wavetank.Journal
+	record  []byte // the memory of the last one
 	durable pb.HardState
 	applied uint64
 	voters  pb.ConfState
@@ -42,13 +43,18 @@ type transfer struct {
 var variant string
 
 func init() {
-	raft.SetLogger(&raft.DefaultLogger{Logger: log.New(ioutil.Discard, "", 0)})
+	raft.SetLogger(quietLogger{&raft.DefaultLogger{Logger: log.New(ioutil.Discard, "", 0)}})
 	globalRand.rand = rand.New(wavetank.Random{})
 	wavetank.Start, wavetank.JudgeDuringSyncs = start, true
 	wavetank.HoldUpPackages = []string{} // the library has no goroutines of its own here
 }
 
 func main() {}
+
+// It does not format the frequent lines, which nobody reads.
+type quietLogger struct{ raft.Logger }
+
+func (quietLogger) Infof(string, ...interface{}) {}
 
 func check(err error) {
 	if err != nil {
@@ -100,7 +106,7 @@ func (s *server) bootstrap() {
 	for id := 1; id <= s.host.Servers; id++ {
 		first.Metadata.ConfState.Voters = append(first.Metadata.ConfState.Voters, uint64(id))
 	}
-	s.persist(raft.Ready{Snapshot: first, HardState: pb.HardState{Term: 1, Commit: 1}})
+	s.persist(&raft.Ready{Snapshot: first, HardState: pb.HardState{Term: 1, Commit: 1}})
 }
 
 func electionTicks(host *wavetank.Host) int {
@@ -154,7 +160,7 @@ func (s *server) do(what func()) {
 }
 
 func (s *server) handle(ready raft.Ready) {
-	s.persist(ready)
+	s.persist(&ready)
 	for _, message := range ready.Messages {
 		data, err := message.Marshal()
 		check(err)
@@ -329,11 +335,12 @@ func (s *server) Look() wavetank.State {
 			state.Role = wavetank.Candidate
 		}
 	}
-	for _, id := range s.voters.Voters {
-		state.Voters = append(state.Voters, int(id))
-	}
 	if variant == "thorough" {
 		state.Voters, state.VotersIndex = s.shown.voters, s.shown.index
+		return state
+	}
+	for _, id := range s.voters.Voters {
+		state.Voters = append(state.Voters, int(id))
 	}
 	return state
 }

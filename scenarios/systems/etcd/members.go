@@ -55,6 +55,9 @@ func hasNewMember(now, before pb.ConfState) bool {
 // Wavetank knows one set of voters. The two sets of a joint configuration differ by at most one server here. So a
 // majority of the set with the even size is also a majority of the other one.
 func (s *server) members() members {
+	if s.shown.index == s.changed && s.changed != 0 {
+		return s.shown
+	}
 	all, voters := members{index: s.changed}, s.voters.Voters
 	if len(s.voters.VotersOutgoing) > 0 && len(voters)%2 == 1 {
 		voters = s.voters.VotersOutgoing

@@ -29,33 +29,39 @@ type lockedRand struct {
 //go:linkname globalRand go.etcd.io/etcd/raft.globalRand
 var globalRand *lockedRand
 
-type marshaler interface{ Marshal() ([]byte, error) }
+type marshaler interface {
+	Size() int
+	MarshalTo([]byte) (int, error)
+}
 
-func recordOf(kind byte, what marshaler) []byte {
-	data, err := what.Marshal()
+func appendRecord(to []byte, kind byte, what marshaler) []byte {
+	at := len(to) + 1
+	to = append(append(to, kind), make([]byte, what.Size())...)
+	_, err := what.MarshalTo(to[at:])
 	check(err)
-	return append([]byte{kind}, data...)
+	return to
 }
 
 // Writes the snapshot, the entries and the hard state as one record, so that a crash keeps all of
 // them or none. The library panics if it starts with a snapshot beyond its commit index.
-func (s *server) persist(ready raft.Ready) {
-	all := []byte{group}
+func (s *server) persist(ready *raft.Ready) {
+	all := append(s.record[:0], group)
 	add := func(kind byte, what marshaler) {
-		record := recordOf(kind, what)
-		all = append(binary.LittleEndian.AppendUint32(all, uint32(len(record))), record...)
+		all = appendRecord(binary.LittleEndian.AppendUint32(all, uint32(1+what.Size())), kind, what)
 	}
 	hasSnapshot, hasState := !raft.IsEmptySnap(ready.Snapshot), !raft.IsEmptyHardState(ready.HardState)
 	if hasSnapshot {
-		add(receivedSnapshot, &ready.Snapshot)
+		snapshot := ready.Snapshot // otherwise each Ready would be on the heap
+		add(receivedSnapshot, &snapshot)
 	}
 	for i := range ready.Entries {
 		add(entryRecord, &ready.Entries[i])
 	}
 	if hasState {
-		add(stateRecord, &ready.HardState)
+		state := ready.HardState
+		add(stateRecord, &state)
 	}
-	if len(all) > 1 {
+	if s.record = all; len(all) > 1 {
 		s.journal.Append(all)
 	}
 	if ready.MustSync || hasSnapshot {
@@ -116,7 +122,7 @@ func (s *server) takeSnapshot() {
 		return
 	}
 	snapshot := s.compact(s.applied, &s.voters, s.host.Save())
-	s.journal.Append(recordOf(ownSnapshot, &snapshot))
+	s.journal.Append(appendRecord(nil, ownSnapshot, &snapshot))
 }
 
 // Keeps some entries before the snapshot, for followers that are not far behind.

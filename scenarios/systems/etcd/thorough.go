@@ -130,7 +130,7 @@ func (s *server) handleReadies() {
 		if sendsEarly {
 			s.send(ready.Messages)
 		}
-		s.persist(ready)
+		s.persist(&ready)
 		s.shown = members
 		if !sendsEarly {
 			s.send(ready.Messages)
@@ -170,7 +170,8 @@ func (s *server) betweenReadies() {
 
 // A transport may report a failure although the message arrives, and it reports a snapshot only after a while.
 func (s *server) send(messages []pb.Message) {
-	for _, message := range messages {
+	for i := range messages {
+		message := &messages[i]
 		data, err := message.Marshal()
 		check(err)
 		to := message.To

@@ -1,11 +1,9 @@
 package main
 
 import (
-	"bytes"
 	_ "unsafe" // for go:linkname
 	"wavetank"
 
-	"github.com/hashicorp/go-msgpack/codec"
 	"github.com/hashicorp/raft"
 )
 
@@ -13,16 +11,6 @@ import (
 //
 //go:linkname commitIndex github.com/hashicorp/raft.(*raftState).getCommitIndex
 func commitIndex(*raft.Raft) uint64
-
-var handle codec.MsgpackHandle // as in the library's own transport
-
-func pack(what interface{}) []byte {
-	var out bytes.Buffer
-	check(codec.NewEncoder(&out, &handle).Encode(what))
-	return out.Bytes()
-}
-
-func unpack(data []byte, to interface{}) { check(codec.NewDecoderBytes(data, &handle).Decode(to)) }
 
 // A store has the log, the term, the vote and the last snapshot. Each change returns when it is in a
 // journal on the disk. As in the library's store for bolt, the log may have gaps.
@@ -53,8 +41,8 @@ type change struct {
 	Value    []byte
 	Number   uint64
 	Logs     []*raft.Log
-	Min, Max uint64    // of deleted entries
-	Snapshot *snapshot `codec:",omitempty"`
+	Min, Max uint64 // of deleted entries
+	Snapshot *snapshot
 }
 
 func newStore(host *wavetank.Host) *store {

@@ -40,7 +40,7 @@ type message struct {
 	Kind     int
 	Error    string
 	Body     []byte
-	Snapshot []byte `codec:",omitempty"`
+	Snapshot []byte
 }
 
 func newTransport(host *wavetank.Host) *transport {

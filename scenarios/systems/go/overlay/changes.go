@@ -100,7 +100,7 @@ var scheduler = []change{
 		edit{`// pass 2 - enqueue on all chans`,
 			"for _, i := range pollorder { if c := scases[i].c; c.timer != nil { blockTimerChan(c) } }"}),
 	// One processor, whatever the machine has and the library asks for.
-	in("runtime/proc.go", since(22), edit{`\n\tif procresize\(procs\) != nil`, "\n\tif procs = 1; procresize(procs) != nil"}),
+	in("runtime/proc.go", all, edit{`\n\tif procresize\(procs\) != nil`, "\n\tif procs = 1; procresize(procs) != nil"}),
 	in("runtime/debug.go", since(22), begin("GOMAXPROCS", "n = 0"), begin("NumCPU", "return 1")),
 	in("runtime/debug.go", only(19), begin("NumCPU", "return 1")),
 }
