@@ -47,6 +47,11 @@ var hasSaved map[int]bool //wavetank:shared
 
 const serversMax = 64
 
+// The tests of etcd run several servers in one process, too.
+//
+//wavetank:shares go.etcd.io
+//wavetank:shares github.com
+
 func init() {
 	wavetank.Start = start
 	wavetank.BeginRun = func() { newestMembers, hasSaved, wal.SegmentSizeBytes = members{}, map[int]bool{}, 0 }

@@ -70,7 +70,8 @@ add_test(NAME go_installed_kit_repeats
 set_tests_properties(go_installed_kit_repeats PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
 
 add_test(NAME go_types_keep_their_sizes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sizes_test/run.sh)
-set_tests_properties(go_types_keep_their_sizes PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
+add_test(NAME go_tells_habits_from_bugs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/verdicts_test/run.sh $<TARGET_FILE:wavetank>)
+set_tests_properties(go_types_keep_their_sizes go_tells_habits_from_bugs PROPERTIES ENVIRONMENT WAVETANK_GO=${GO_PROGRAM})
 
 add_test(NAME go_sockets_example
          COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/machine_test/example.sh $<TARGET_FILE:wavetank> 8)

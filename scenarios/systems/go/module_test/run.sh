@@ -64,6 +64,9 @@ for later in 1.99 "1.$go_minor.99"; do
     grep "go.mod asks for Go $later" later.txt
 done
 
+echo "== loops, split states and the module cache"
+"$kit/verdicts_test/run.sh" "$wavetank"
+
 echo "== the sizes of types"
 "$kit/sizes_test/run.sh"
 

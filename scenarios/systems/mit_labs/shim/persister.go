@@ -28,6 +28,7 @@ type Persister struct {
 	saves, durable int       // counts
 	newest         [2][]byte // state and snapshot
 	onDisk         []byte
+	written        []byte        // the memory of the last write
 	synced         chan struct{} // is closed when the present write ends; nil if there is none
 }
 
@@ -79,13 +80,15 @@ func (p *Persister) copyOf(data []byte) []byte {
 // Save copies its arguments, like the other methods.
 func (p *Persister) Save(state []byte, snapshot []byte) { p.save(p.copyOf(state), p.copyOf(snapshot)) }
 
-func (p *Persister) save(state []byte, snapshot []byte) {
-	p.raftstate, p.snapshot = state, snapshot
-	p.onChange()
+// A student's own method may change the bytes in place, and may keep them. It defers the result.
+func (p *Persister) beginChange() (end func()) {
+	p.raftstate, p.snapshot = p.copyOf(p.raftstate), p.copyOf(p.snapshot)
+	return func() { p.save(p.copyOf(p.raftstate), p.copyOf(p.snapshot)) }
 }
 
-func (p *Persister) onChange() {
-	state, snapshot := p.raftstate, p.snapshot
+// Keeps its arguments.
+func (p *Persister) save(state []byte, snapshot []byte) {
+	p.raftstate, p.snapshot = state, snapshot
 	if len(snapshot) == 0 && len(p.newest[1]) > 0 {
 		wavetankChecks.OnErase(p.host.ID, callerOfPersister())
 	}
@@ -93,7 +96,7 @@ func (p *Persister) onChange() {
 		wavetankChecks.OnSavedSnapshot()
 	}
 	if !bytes.Equal(state, p.newest[0]) || !bytes.Equal(snapshot, p.newest[1]) {
-		p.newest = [2][]byte{p.copyOf(state), p.copyOf(snapshot)}
+		p.newest = [2][]byte{state, snapshot}
 		wavetankChecks.OnSave(p.host.ID, p.newest[0], false)
 		p.saves++
 		p.beginWrite()
@@ -118,10 +121,11 @@ func (p *Persister) AwaitDisk(enough []byte) {
 
 func (p *Persister) write(saves int, state []byte, snapshot []byte) {
 	p.number++
-	data := make([]byte, persisterHead, persisterHead+len(state)+len(snapshot))
+	data := append(p.written[:0], make([]byte, persisterHead)...)
 	binary.LittleEndian.PutUint64(data[8:], p.number)
 	binary.LittleEndian.PutUint64(data[16:], uint64(len(state)))
 	data = append(append(data, state...), snapshot...)
+	p.written = data
 	binary.LittleEndian.PutUint64(data, uint64(crc32.ChecksumIEEE(data[8:])))
 	file := persisterFiles[p.number%2]
 	p.host.Truncate(file, int64(len(data)))

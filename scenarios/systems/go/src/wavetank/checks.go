@@ -39,7 +39,9 @@ func Note(check Check) { addRemark(remark{check, C.WT_MAY_EXPLAIN_FAILURE}, "wav
 
 // Doubt is like Note, for a difference from the real world that can make a correct library fail. So a failure of
 // this run becomes UNKNOWN.
-func Doubt(check Check) { addRemark(remark{check, C.WT_VOIDS_FAILURE}, "wavetank cannot judge this: ") }
+func Doubt(check Check) { addRemark(doubtOf(check), "wavetank cannot judge this: ") }
+
+func doubtOf(check Check) remark { return remark{check, C.WT_VOIDS_FAILURE} }
 
 // Unmet says that the scenario asks for something that this run has not done. If all runs of a file say so, the
 // verdict is UNKNOWN.
@@ -105,7 +107,7 @@ func wavetank_checks(checks **C.shown_check) C.size_t {
 			own = append(own, remark{Check: check})
 		}
 	}
-	own = append(append(own, remarks...), checksOfHoldUps()...)
+	own = append(append(append(own, remarks...), checksOfHoldUps()...), checksOfLastState()...)
 	for _, memory := range shownChecks {
 		C.free(memory)
 	}

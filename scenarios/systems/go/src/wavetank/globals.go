@@ -1,9 +1,8 @@
 // All servers share the global variables, which real servers do not. Once a server has changed one that the program
-// reads, a failure may be no bug, so it becomes UNKNOWN. ../../globals finds the variables of the user's own packages.
+// reads, a failure may be no bug, so it becomes UNKNOWN. ../../globals finds the variables of the program.
 package wavetank
 
 import (
-	"hash/crc64"
 	"math"
 	"reflect"
 	"regexp"
@@ -19,7 +18,11 @@ type global struct {
 	value   reflect.Value
 	isRead  bool          // other than for a log
 	first   reflect.Value // see ResetGlobals
-	content uint64        // before the first run
+	content uint64        // before the first run, or after the last change
+
+	foreignPackage string // its import path, unless it is the user's own
+	changes        int    // in this run
+	isState        bool   // it has changed too often for a table that is filled on first use
 }
 
 var (
@@ -34,10 +37,18 @@ func AddGlobal(name string, pointer interface{}, isRead bool) {
 	globals = append(globals, &global{name: name, value: reflect.ValueOf(pointer).Elem(), isRead: isRead})
 }
 
+// AddForeignGlobal is called by code that build.sh generates.
+func AddForeignGlobal(name string, pointer interface{}, of string) {
+	globals = append(globals, &global{name: name, value: reflect.ValueOf(pointer).Elem(), isRead: true, foreignPackage: of})
+}
+
 // ResetGlobals is for BeginRun. It gives each global variable of the user's packages the value that it had before the
 // first run, and empties the maps that were empty. It leaves the values behind other pointers as they are.
 func ResetGlobals() {
 	for _, g := range globals {
+		if g.foreignPackage != "" {
+			continue
+		}
 		if !g.first.IsValid() {
 			g.first = reflect.New(g.value.Type()).Elem()
 			g.first.Set(g.value)
@@ -51,7 +62,7 @@ func ResetGlobals() {
 
 func noteFirstGlobals() {
 	for _, g := range globals {
-		if !knowsContents && g.isRead && !SharesGlobals {
+		if g.changes = 0; !knowsContents && g.isRead && !SharesGlobals {
 			g.content = contentOf(g.value, depthMax)
 		}
 	}
@@ -74,12 +85,27 @@ func watchGlobals() {
 		return
 	}
 	for _, g := range globals {
-		if g.isRead && (g.value.Kind() == reflect.Chan && !g.value.IsNil() || contentOf(g.value, depthMax) != g.content) {
-			Doubt(Check{separateGlobals, "the servers change the global variable " + g.name + ", which they share here. " +
-				"Move it into the struct of a server. If sharing does no harm, mark it with //wavetank:shared"})
-			return
+		if !g.isRead || !g.holdsState() {
+			continue
 		}
+		name, mark := g.name, "mark it with //wavetank:shared"
+		if g.foreignPackage != "" {
+			name, mark = name+" of "+g.foreignPackage, "write //wavetank:shares "+g.foreignPackage+" in your adapter"
+		}
+		Doubt(Check{separateGlobals, "the servers change the global variable " + name + ", which they share here. " +
+			"Move it into the struct of a server. If sharing does no harm, " + mark})
+		return
 	}
+}
+
+// Users cannot mark a variable of a foreign package. So one change is taken for its initialization.
+func (g *global) holdsState() bool {
+	if content := contentOf(g.value, depthMax); content != g.content {
+		g.content, g.changes = content, g.changes+1
+	}
+	isChannel := g.value.Kind() == reflect.Chan && !g.value.IsNil()
+	g.isState = g.isState || g.changes > 1 || g.foreignPackage == "" && (g.changes > 0 || isChannel)
+	return g.isState
 }
 
 // A global mutex does harm only if one server waits for another one.
@@ -133,8 +159,6 @@ func isHarmless(of reflect.Type) bool {
 	return harmless
 }
 
-var sums = crc64.MakeTable(crc64.ISO)
-
 // A hash of all that the value holds, or points to.
 func contentOf(value reflect.Value, depth int) (sum uint64) {
 	if valuesHashed++; !value.IsValid() || depth == 0 || isHarmless(value.Type()) {
@@ -151,7 +175,9 @@ func contentOf(value reflect.Value, depth int) (sum uint64) {
 	case value.CanFloat():
 		return math.Float64bits(value.Float())
 	case kind == reflect.String:
-		return crc64.Update(uint64(value.Len()), sums, []byte(value.String()))
+		for text, i := value.String(), 0; i < len(text); i++ {
+			sum = sum*1099511628211 + uint64(text[i]) + 1
+		}
 	case kind == reflect.Func || kind == reflect.Chan || kind == reflect.UnsafePointer:
 		return uint64(value.Pointer())
 	case (kind == reflect.Ptr || kind == reflect.Interface) && !value.IsNil():

@@ -187,10 +187,17 @@ func (h *Host) restIfPolling(lock *sync.Mutex) {
 	}
 	mustRest := count > 2*limit || differentLocks > differentLocksMax || poller == virtualGoroutine() && !hasClaim(poller, nil)
 	if mustRest && !virtualNeedsThread() {
-		forgetLockCounts()
 		h.machine.polls = true
-		time.Sleep(time.Duration(scaled(h.HeartbeatInterval / 4)))
+		h.rest()
 	}
+}
+
+func (h *Host) rest() {
+	if computing.goroutine == virtualGoroutine() {
+		computing.goroutine = 0
+	}
+	forgetLockCounts()
+	time.Sleep(time.Duration(scaled(h.HeartbeatInterval / 4)))
 }
 
 // With nil, any lock counts.

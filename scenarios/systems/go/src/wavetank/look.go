@@ -22,6 +22,7 @@ func (h *Host) showState() {
 		return
 	}
 	before := *h.state
+	wasShown := before.role&C.WT_HALF_CHANGED == 0
 	before.role &^= C.WT_HALF_CHANGED
 	lockThread()
 	problem := h.inspect("Look", func() { h.show(h.server.Look()) })
@@ -32,7 +33,8 @@ func (h *Host) showState() {
 	now := h.state
 	hasNewRole := before.term != now.term || before.role != now.role
 	h.hurryHoldUps(hasNewRole)
-	h.noteLook(hasNewRole || before.last != now.last || before.commit != now.commit)
+	isUnsure := h.noteLook([parts]bool{termAndRole: hasNewRole, lastIndex: before.last != now.last,
+		commitIndex: before.commit != now.commit}, wasShown)
 	mayBeHalfChanged := h.mayBeHalfChanged(before != *now) || problem == needsMutex
 	if h.panickedLooks++; problem == "" || problem == needsMutex {
 		h.panickedLooks = 0
@@ -42,6 +44,8 @@ func (h *Host) showState() {
 	}
 	if mayBeHalfChanged && now.role != C.WT_NOT_KNOWN_YET {
 		now.role |= C.WT_HALF_CHANGED
+	} else if isUnsure {
+		unsureServer = h.ID
 	}
 }
 

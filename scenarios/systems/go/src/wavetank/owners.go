@@ -1,6 +1,6 @@
 // Who owns the state of a server. A mutex or a goroutine that takes part in each change of term, role, last index and
 // commit index is taken for its owner. The state may be half changed while such a mutex is locked, and while such a
-// goroutine waits elsewhere than in its loop for new work.
+// goroutine waits elsewhere than in its loop for new work. If there is no such owner, each of these parts may have its own.
 package wavetank
 
 import (
@@ -24,8 +24,7 @@ func virtualIsPanicking() bool
 type routine struct {
 	hasEnded bool // the runtime sets the first byte, so this must be the first member
 
-	ranBefore  int // the number of the first look since it ran last
-	lastChange int // the number of the last change in which it took part
+	ranBefore int // the number of the first look since it ran last
 	ownership
 
 	awaited      *sync.Mutex // if its present wait is for that
@@ -37,11 +36,18 @@ type routine struct {
 	waitsAway    int         // at that depth, and not for a sync
 	isBetween    bool        // it waits only so that Wavetank can look
 	unseenJobs   int         // that it has finished while the state was hidden
+
+	place, home [3]uintptr // of its present wait, and of the last one that is known to be outside of a change
+	isUnsure    bool       // it has taken part in a change, and has not returned home yet
 }
 
+// The parts of a state.
+const termAndRole, lastIndex, commitIndex, parts = 0, 1, 2, 3
+
 type ownership struct {
-	changes    int   // in which it has taken part, in a row
-	hidesSince int64 // 0 if it hides nothing
+	changes    int        // in which it has taken part, in a row
+	ofPart     [parts]int // the same for the changes of each part
+	hidesSince int64      // 0 if it hides nothing
 }
 
 type owningMutex struct {
@@ -54,8 +60,11 @@ type owners struct {
 	looks, changes int
 	ran            []*routine    // since the last look
 	released       []*sync.Mutex // since the last look
-	routines       []*routine    // these two have taken part in the last change
+	routines       []*routine    // these two have taken part in the last change of some part
 	mutexes        []owningMutex
+	changesOfPart  [parts]int
+	longestRow     [parts]int // of changes in which anybody has taken part
+	rowOfOwner     [parts]int // the same for the owners of the whole state
 }
 
 const (
@@ -104,7 +113,7 @@ func noteWait(cases, depth int) {
 	if r.awaited = nil; r.isInKit {
 		return
 	}
-	r.cases, r.depth = cases, depth
+	r.cases, r.depth, r.place = cases, depth, virtualCallers()
 	if cases > 0 && (r.leastDepth == 0 || depth < r.leastDepth) {
 		r.leastDepth = depth
 	}
@@ -161,13 +170,17 @@ func (o *owners) noteRelease(lock *sync.Mutex) {
 	o.noteUse(lock)
 }
 
-func (o *owners) noteUse(lock *sync.Mutex) {
+func (o *owners) hasReleased(lock *sync.Mutex) bool {
 	for _, each := range o.released {
 		if each == lock {
-			return
+			return true
 		}
 	}
-	if len(o.released) < releasedKept || o.mutexOf(lock) != nil {
+	return false
+}
+
+func (o *owners) noteUse(lock *sync.Mutex) {
+	if !o.hasReleased(lock) && (len(o.released) < releasedKept || o.mutexOf(lock) != nil) {
 		o.released = append(o.released, lock)
 	}
 }
@@ -181,46 +194,122 @@ func (o *owners) mutexOf(lock *sync.Mutex) *owningMutex {
 	return nil
 }
 
-// The first look shows what Start has done, which says nothing about later changes.
-func (h *Host) noteLook(hasChanged bool) {
+// The first look shows what Start has done, which says nothing about later changes. Returns true if the kit cannot tell
+// whether a goroutine that has run is in the middle of a change, or was so when Wavetank last saw the state.
+func (h *Host) noteLook(changed [parts]bool, wasShown bool) (isUnsure bool) {
 	o := &h.owners
-	if hasChanged && o.looks > 0 && virtualOnWait != nil {
-		h.noteChange()
+	hasChanged := changed != [parts]bool{} && o.looks > 0 && virtualOnWait != nil
+	if hasChanged {
+		h.noteChange(changed)
+	}
+	for _, r := range o.ran {
+		isHome := r.hasEnded || r.isBetween || r.cases > 2 || r.cases > 0 && r.place == r.home
+		if !hasChanged && !r.isUnsure {
+			r.home = r.place
+		}
+		if hasChanged && !isHome || r.isUnsure && wasShown {
+			isUnsure = true
+		}
+		r.isUnsure = hasChanged && !isHome
 	}
 	o.looks, o.ran, o.released = o.looks+1, o.ran[:0], o.released[:0]
+	return isUnsure && !o.hasSureOwner()
 }
 
-func (h *Host) noteChange() {
+func (h *Host) noteChange(changed [parts]bool) {
 	o := &h.owners
 	for i := range claims {
 		if c := &claims[i]; c.host == h && c.routine != nil && c.routine.ranBefore == o.looks && c.routine.awaited != c.lock {
 			o.noteUse(c.lock)
 		}
 	}
-	mutexes := make([]owningMutex, len(o.released))
-	for i, lock := range o.released {
-		if before := o.mutexOf(lock); before != nil {
-			mutexes[i] = *before
+	o.changes++
+	for part, hasChanged := range changed {
+		if hasChanged {
+			o.changesOfPart[part]++
 		}
-		mutexes[i].lock = lock
-		mutexes[i].changes++
+	}
+	o.longestRow, o.rowOfOwner = [parts]int{}, [parts]int{}
+	for _, lock := range o.released {
+		if o.mutexOf(lock) == nil {
+			o.mutexes = append(o.mutexes, owningMutex{lock: lock})
+		}
 	}
 	for _, r := range o.ran {
-		if r.lastChange != o.changes {
-			r.ownership = ownership{}
+		if r.ofPart == [parts]int{} {
+			o.routines = append(o.routines, r)
 		}
-		r.lastChange, r.changes = o.changes+1, r.changes+1
+	}
+	mutexes, routines := o.mutexes[:0], o.routines[:0]
+	for _, m := range o.mutexes {
+		if o.count(&m.ownership, changed, o.hasReleased(m.lock)) {
+			mutexes = append(mutexes, m)
+		}
 	}
 	for _, r := range o.routines {
-		if r.lastChange == o.changes {
-			r.hidesSince = 0
+		if o.count(&r.ownership, changed, r.ranBefore == o.looks) {
+			routines = append(routines, r)
 		}
 	}
-	o.changes, o.mutexes, o.routines, o.ran = o.changes+1, mutexes, o.ran, o.routines
+	o.mutexes, o.routines = mutexes, routines
+}
+
+// Returns whether it may still own a part.
+func (o *owners) count(of *ownership, changed [parts]bool, tookPart bool) bool {
+	if of.changes++; !tookPart {
+		of.changes = 0
+	}
+	for part, hasChanged := range changed {
+		if hasChanged && tookPart {
+			of.ofPart[part]++
+		} else if hasChanged {
+			of.ofPart[part] = 0
+		}
+		if of.ofPart[part] > o.longestRow[part] {
+			o.longestRow[part] = of.ofPart[part]
+		}
+		if of.ofPart[part] > o.rowOfOwner[part] && isOften(of.changes, o.changes) {
+			o.rowOfOwner[part] = of.ofPart[part]
+		}
+	}
+	if of.ofPart == [parts]int{} {
+		*of = ownership{}
+	}
+	return of.ofPart != [parts]int{}
+}
+
+func isOften(inARow, all int) bool { return inARow >= changesOfOwner || inARow > 0 && inARow >= all-1 }
+
+// Whether the part belongs to somebody else than to an owner of the whole state.
+func (o *owners) isSplit(part int) bool {
+	return o.rowOfOwner[part] < o.longestRow[part] && o.rowOfOwner[part] < changesOfOwner
 }
 
 func (o *owners) isOwner(of *ownership) bool {
-	return of.changes >= changesOfOwner || of.changes >= o.changes-1
+	for part := range of.ofPart {
+		if o.isSplit(part) && isOften(of.ofPart[part], o.changesOfPart[part]) {
+			return true
+		}
+	}
+	return isOften(of.changes, o.changes)
+}
+
+// Whether an owner of the whole state shows when a change has ended.
+func (o *owners) hasSureOwner() (isSure bool) {
+	for i := range o.mutexes {
+		isSure = isSure || isOften(o.mutexes[i].changes, o.changes)
+	}
+	for _, r := range o.routines {
+		isSure = isSure || r.changes >= changesOfOwner || isOften(r.changes, o.changes) && !r.isUnsure && !r.hasEnded
+	}
+	return isSure && !o.isSplit(termAndRole) && !o.isSplit(lastIndex) && !o.isSplit(commitIndex)
+}
+
+func (of *ownership) row() int {
+	if of.changes > 0 {
+		return of.changes
+	}
+	return of.ofPart[termAndRole] + of.ofPart[lastIndex] + of.ofPart[commitIndex]
 }
 
 // The kit may be wrong about an owner, which then must not hide the state for ever. It trusts an owner for longer if
@@ -229,7 +318,7 @@ func (h *Host) stillHides(owner *ownership) bool {
 	if owner.hidesSince == 0 {
 		owner.hidesSince = turnTime
 	}
-	return h.waitsFor(owner.hidesSince, int64(1+owner.changes)*scaled(h.ElectionTimeoutMin))
+	return h.waitsFor(owner.hidesSince, int64(1+owner.row())*scaled(h.ElectionTimeoutMin))
 }
 
 // Whether a sync is under way, or has ended less than this time ago, or `since` is that recent.
@@ -256,6 +345,7 @@ func (h *Host) hasBusyOwner() (isBusy bool) {
 	o := &h.owners
 	for _, r := range o.routines {
 		if r.hasEnded || !o.isOwner(&r.ownership) {
+			r.hidesSince = 0
 			continue
 		}
 		if r.cases > 0 && r.depth == r.awayDepth && len(h.syncs) > 0 {

@@ -79,7 +79,6 @@ var (
 )
 
 func init() {
-	runtime.GOMAXPROCS(1)
 	runtime.MemProfileRate = 0
 	debug.SetGCPercent(-1) // see collect
 	virtualPrint = printed
@@ -183,6 +182,7 @@ func (h *Host) call(what func()) {
 	checkWaiters()
 	// So that what a library does only once in a process does not change the rest of a run.
 	virtualSeed(runSeed + calls<<32)
+	unsureServer = 0
 	current, h.whole, h.hiddenUntil = h, nil, never
 	h.switchHoldUps()
 	h.switchOwners()
@@ -201,6 +201,7 @@ func (h *Host) call(what func()) {
 		h.watch()
 	}
 	isInTurn = false
+	doubtComputingLoop()
 	if !h.stopped {
 		h.showState()
 		h.machine.poller.passDeadlines()
@@ -305,7 +306,7 @@ func least(a, b int64) int64 {
 // Garbage is collected when no goroutine runs, because otherwise it would change their order. This
 // uses other threads, so it needs lockThread.
 func collect() {
-	if virtualHeap() > 2*heapAfterCollection+32<<20 {
+	if virtualHeap() > 2*heapAfterCollection+garbageMax {
 		runtime.GC()
 		settle() // finalizers would change the order of goroutines in the next call
 		heapAfterCollection = virtualHeap()
@@ -314,11 +315,14 @@ func collect() {
 
 var heapAfterCollection uint64
 
+// New memory is expensive, because the kernel clears it, and no cache has it.
+const garbageMax = 8 << 20
+
 // A process may simulate several runs, one after the other. Goroutines that are left of the previous
 // run must not disturb the next one. So their timers end, and they wait forever.
 func beginRun(host *C.wt_host) {
 	virtualForgetTimers()
-	calls, remarks = 0, nil
+	calls, remarks, pollingLoops = 0, nil, map[uintptr]bool{}
 	virtualClaim, virtualRelease = claimLock, releaseLock
 	directory = runDirectory{firstPassed: map[uint64]uint64{}, firstWalls: map[int]int64{}}
 	virtualAssembly = func() { notSimulated("makes a system call in assembly code") }

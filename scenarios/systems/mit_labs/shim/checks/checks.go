@@ -262,6 +262,8 @@ func (s *Server) OnSnapshot(applied int, index int, claimed int) {
 	}
 }
 
+var programStart = time.Now()
+
 // Watch calls GetState, and judges its results. It returns the term that the server must keep in a crash.
 func (s *Server) Watch(getState func() (int, bool)) (int, bool) {
 	// GetState may start a timer, whose event must not lead to the next GetState.
@@ -269,7 +271,7 @@ func (s *Server) Watch(getState func() (int, bool)) (int, bool) {
 	if now < s.nextWatch && len(s.foreign) == 0 && s.spoken == 0 {
 		return s.promised, s.leadsTerm != 0
 	}
-	s.nextWatch = now + 2*rest
+	s.nextWatch = now + 20*time.Millisecond
 	foreign := s.foreign
 	s.foreign = nil
 	term, leads := getState()

@@ -54,8 +54,7 @@ func main() {
 	write(filepath.Join(src, "course/checks/solution.go"), fmt.Sprintf(
 		"package checks\n\nfunc init() { Year = %s }\n", solution.year(raft)))
 	write(filepath.Join(src, "course/raft/wavetank_added.go"),
-		"package "+solution.name+`; import wavetankChecks "course/checks"; type wavetankLoop = wavetankChecks.Loop; `+
-			"var wavetankNote = wavetankChecks.Note")
+		"package "+solution.name+`; import wavetankChecks "course/checks"; var wavetankNote = wavetankChecks.Note`)
 	add("labrpc.go", "course/labrpc/labrpc.go")
 	add("codec/codec.go", "course/codec/codec.go")
 	add("labgob.go", "course/labgob/labgob.go")

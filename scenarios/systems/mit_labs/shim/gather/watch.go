@@ -30,11 +30,8 @@ func (f *file) watched(wholeCode string) *file {
 		switch node := node.(type) {
 		case *ast.FuncDecl:
 			if node.Body != nil {
-				added.turns(node.Body)
 				added.saves(node)
 			}
-		case *ast.FuncLit:
-			added.turns(node.Body)
 		case *ast.BlockStmt:
 			added.notes(node.List, channels)
 		case *ast.CaseClause:
@@ -53,28 +50,10 @@ func (f *file) watched(wholeCode string) *file {
 	return changed
 }
 
-// Each loop of a function that may poll counts its turns. A goto may not pass a declaration, so these come first.
-func (added insertions) turns(function *ast.BlockStmt) {
-	labelled := map[ast.Stmt]bool{}
-	ast.Inspect(function, func(node ast.Node) bool {
-		if loop, ok := node.(*ast.ForStmt); ok && (loop.Cond == nil || loop.Post == nil) {
-			added[function.Lbrace+1] += fmt.Sprintf("var loop_%d wavetankLoop;", loop.For)
-			added[loop.Body.Lbrace+1] += fmt.Sprintf("loop_%d.Turn();", loop.For)
-			if !labelled[loop] {
-				added[loop.For] += fmt.Sprintf("loop_%d = wavetankLoop{};", loop.For)
-			}
-		} else if label, ok := node.(*ast.LabeledStmt); ok {
-			labelled[label.Stmt] = true
-		}
-		_, isFunction := node.(*ast.FuncLit)
-		return !isFunction
-	})
-}
-
 // What a method of the student's Persister sets goes to the disk.
 func (added insertions) saves(method *ast.FuncDecl) {
 	if namesOf(method)[0] == "Persister" && matches(`\.(raftstate|snapshot) = `, codeOf(method)) && method.Name.Name != "Copy" {
-		added[method.Body.Lbrace+1] += fmt.Sprintf("defer %s.onChange();", method.Recv.List[0].Names[0])
+		added[method.Body.Lbrace+1] += fmt.Sprintf("defer %s.beginChange()();", method.Recv.List[0].Names[0])
 	}
 }
 

@@ -1,0 +1,49 @@
+#!/bin/bash
+# run.sh WAVETANK: the habits of main.go pass or are UNKNOWN, and its bugs fail. WAVETANK_GO names the Go.
+set -euo pipefail
+program=$(realpath "$1")
+here=$(realpath "$(dirname "$0")")
+# shellcheck source=tools/wavetank/test/expect.sh
+source "$here/../../../../tools/wavetank/test/expect.sh"
+go=${WAVETANK_GO:-go}
+work=$(mktemp -d)
+trap 'rm -rf "$work" "$("$go" env GOCACHE)/wavetank$work"' EXIT
+cd "$work"
+
+# A module without a go.mod, from a proxy that is a folder.
+versions=$work/proxy/example.org/table/@v
+mkdir -p mine example.org/table@v1.0.0 "$versions"
+cp "$here/table.go.in" example.org/table@v1.0.0/table.go
+cmake -E tar cf "$versions/v1.0.0.zip" --format=zip example.org/table@v1.0.0/table.go
+echo 'module example.org/table' >"$versions/v1.0.0.mod"
+echo '{"Version": "v1.0.0"}' >"$versions/v1.0.0.info"
+cp "$here/main.go" mine
+printf 'module example.org/mine\n\ngo 1.19\n\nrequire example.org/table v1.0.0\n' >mine/go.mod
+export GOPROXY=file://$work/proxy GOSUMDB=off GOMODCACHE=$work/modules GOFLAGS=-modcacherw
+(cd mine && "$go" mod download example.org/table)
+"$here/../build.sh" mine mine.so
+
+cat >calm.textproto <<'END'
+story: "Each server reaches a later term."
+clients { count: 0 }
+duration: "300ms"
+liveness { owed: false }
+step { at: "290ms" expect { metric: TERM min: 2 } }
+END
+gives() { HABIT=$1 ends "$2" run calm.textproto --system ./mine.so --seed 1 --check-determinism; }
+
+for habit in atomic select goto yield foreign_loop goroutines mutexes; do
+    gives $habit 0
+    BUG=yes gives $habit 1 && says 'election safety'
+done
+gives endless 1 && says 'hang' && says 'wait .main.go:[0-9]+'
+gives computes 0
+BUG=yes gives computes 2 && says 'main.go:[0-9]+'
+gives nobody 2 && says 'no single mutex or goroutine'
+
+BUG=yes gives foreign_cache 1 && says 'election safety'
+gives foreign_state 0
+BUG=yes gives foreign_state 2 && says 'servers .table.go.' && says 'wavetank:shares'
+echo '//wavetank:shares example.org' >>mine/main.go
+"$here/../build.sh" mine mine.so
+BUG=yes gives foreign_state 1 && says 'election safety'
