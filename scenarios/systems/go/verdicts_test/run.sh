@@ -1,5 +1,5 @@
 #!/bin/bash
-# run.sh WAVETANK: the habits of main.go pass or are UNKNOWN, and its bugs fail. WAVETANK_GO names the Go.
+# run.sh WAVETANK: the habits of main.go.in pass or are UNKNOWN, and its bugs fail. WAVETANK_GO names the Go.
 set -euo pipefail
 program=$(realpath "$1")
 here=$(realpath "$(dirname "$0")")
@@ -17,7 +17,7 @@ cp "$here/table.go.in" example.org/table@v1.0.0/table.go
 cmake -E tar cf "$versions/v1.0.0.zip" --format=zip example.org/table@v1.0.0/table.go
 echo 'module example.org/table' >"$versions/v1.0.0.mod"
 echo '{"Version": "v1.0.0"}' >"$versions/v1.0.0.info"
-cp "$here/main.go" mine
+cp "$here/main.go.in" mine/main.go
 printf 'module example.org/mine\n\ngo 1.19\n\nrequire example.org/table v1.0.0\n' >mine/go.mod
 export GOPROXY=file://$work/proxy GOSUMDB=off GOMODCACHE=$work/modules GOFLAGS=-modcacherw
 (cd mine && "$go" mod download example.org/table)
