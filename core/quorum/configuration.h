@@ -7,8 +7,13 @@
 //
 // Members have consecutive *slots* (their positions in the sorted union of all members). So a
 // leader can store its data about peers in an array, and count majorities by iterating over it.
+//
+// A configuration never changes, so its copies share their data. This keeps messages and writes
+// small, each of which has room for one.
 #pragma once
 
+#include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -35,26 +40,29 @@ class Configuration {
     explicit Configuration(Members members);
     static Configuration of_voters(std::vector<ServerId> voters);
 
-    const std::vector<ServerId>& voters() const { return members_.voters; }
-    const std::vector<ServerId>& outgoing() const { return members_.outgoing; }
-    const std::vector<ServerId>& learners() const { return members_.learners; }
-    const Members& members() const { return members_; }
-    bool joint() const { return !members_.outgoing.empty(); }
+    const std::vector<ServerId>& voters() const { return data().members.voters; }
+    const std::vector<ServerId>& outgoing() const { return data().members.outgoing; }
+    const std::vector<ServerId>& learners() const { return data().members.learners; }
+    const Members& members() const { return data().members; }
+    bool joint() const { return !outgoing().empty(); }
 
     // Exactly two voters, and no change is under way.
-    bool two_voters() const { return members_.voters.size() == 2 && !joint(); }
+    bool two_voters() const { return voters().size() == 2 && !joint(); }
 
     // All members, sorted. The position of a server in this list is its slot.
-    const std::vector<ServerId>& all() const { return all_; }
+    const std::vector<ServerId>& all() const { return data().all; }
     std::optional<std::size_t> slot_of(ServerId id) const {
         // Most clusters have the ids 1, 2, 3, ..., so try this position first.
         const std::size_t guess = id.value() - std::size_t{1};
-        if (guess < all_.size() && all_[guess] == id) return guess;
+        if (guess < all().size() && all()[guess] == id) return guess;
         return find_slot(id);
     }
     bool contains(ServerId id) const { return slot_of(id).has_value(); }
     // True for a voter of either half of a joint configuration.
-    bool is_voter(ServerId id) const;
+    bool is_voter(ServerId id) const {
+        const auto slot = slot_of(id);
+        return slot && data().votes[*slot] != 0;
+    }
 
     // True if a cluster can work with these members: at least one voter, no id zero, and no server
     // that is both voter and learner in the same half. Otherwise `why` gives the reason.
@@ -65,23 +73,30 @@ class Configuration {
     bool may_follow(const Configuration& from) const;
 
     // The slots of the voters in each half.
-    std::span<const std::size_t> voter_slots() const { return voter_slots_; }
-    std::span<const std::size_t> outgoing_slots() const { return outgoing_slots_; }
+    std::span<const std::size_t> voter_slots() const { return data().voter_slots; }
+    std::span<const std::size_t> outgoing_slots() const { return data().outgoing_slots; }
 
     // "{1,2,3}", "{1,2,4}&&{1,2,3} learners {5}".
     std::string to_string() const;
 
     friend bool operator==(const Configuration& a, const Configuration& b) {
-        return a.members_ == b.members_;
+        return a.data_ == b.data_ || a.has_members_of(b);
     }
 
  private:
+    struct Data {
+        Members members;
+        std::vector<ServerId> all;
+        std::vector<std::size_t> voter_slots;
+        std::vector<std::size_t> outgoing_slots;
+        std::vector<uint8_t> votes;  // by slot: 1 for a voter of either half
+    };
+    static const Data kNoMembers;
+    const Data& data() const { return data_ != nullptr ? *data_ : kNoMembers; }
     std::optional<std::size_t> find_slot(ServerId id) const;
+    bool has_members_of(const Configuration& other) const;
 
-    Members members_;
-    std::vector<ServerId> all_;
-    std::vector<std::size_t> voter_slots_;
-    std::vector<std::size_t> outgoing_slots_;
+    std::shared_ptr<const Data> data_;  // null: no members
 };
 
 std::string encode(const Configuration& configuration);
