@@ -5,10 +5,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "core/base/text.h"
 #include "core/env/client_messages.h"
@@ -25,20 +25,22 @@ class PatienceRules {
 
     // A process gets a reply. It may be for none of its lanes.
     void on_heard(uint32_t process, ServerId from, const ClientReply& reply, Instant now) {
-        Heard& heard = heard_[{process, from}];
+        Heard& heard = at(at(heard_, process), from.value());
         heard.leads_at = reply.leader == from ? std::optional(now) : std::nullopt;
-        const bool is_for_lane = asked_.contains(reply.client.value() - 1);
+        const uint64_t position = reply.client.value() - 1;
+        const bool is_for_lane = position < asked_.size() && asked_[position];
         if (heard.leads_at || (is_for_lane && reply.status == ReplyStatus::Ok)) heard.sign_at = now;
     }
     void on_reply(uint32_t position, const ClientReply& reply) {
-        const auto found = asked_.find(position);
-        if (found != asked_.end() && found->second.request == reply.request) found->second = {};
+        std::optional<Asked>& asked = at(asked_, position);
+        if (asked && asked->request == reply.request) asked = Asked();
     }
     // The result describes a broken rule, if there is one.
     std::optional<std::string> on_request(Lane lane, ServerId to, uint64_t request, Instant now) {
-        const Asked before = std::exchange(asked_[lane.position], {request, to, now});
+        const Asked before =
+            std::exchange(at(asked_, lane.position), Asked{request, to, now}).value_or(Asked());
         if (before.request != request) return std::nullopt;
-        const Heard& heard = heard_[{lane.process, before.server}];
+        const Heard& heard = at(at(heard_, lane.process), before.server.value());
         if (heard.leads_at && now - *heard.leads_at < patience_) {
             return fmt::format(
                 "client {} repeats request {}, although server {} said {} ago that it leads",
@@ -61,9 +63,15 @@ class PatienceRules {
         std::optional<Instant> leads_at;  // of the last reply, if that said so
         Instant sign_at;
     };
+    template <class Item>
+    static Item& at(std::vector<Item>& items, std::size_t place) {
+        if (place >= items.size()) items.resize(place + 1);
+        return items[place];
+    }
+
     const Duration patience_;
-    std::map<uint64_t, Asked> asked_;  // by position
-    std::map<std::pair<uint32_t, ServerId>, Heard> heard_;
+    std::vector<std::optional<Asked>> asked_;  // by position; nothing if it has never asked
+    std::vector<std::vector<Heard>> heard_;    // by process, then by the id of the server
 };
 
 }  // namespace wavetank

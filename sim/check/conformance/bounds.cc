@@ -34,19 +34,13 @@ uint64_t bytes_per_snapshot(const Options& options, const Observation& now) {
 BoundOracle::BoundOracle(Shadow& shadow, Findings& findings)
     : shadow_(shadow),
       findings_(findings),
-      streams_(shadow.servers().size() * shadow.servers().size()),
-      peers_(streams_.size()),
+      streams_(shadow.servers().size()),
+      peers_(shadow.servers().size()),
       policies_(shadow) {}
-
-BoundOracle::Stream& BoundOracle::stream_of(const ServerShadow& leader, const ServerShadow& peer) {
-    const std::size_t row = leader.position * shadow_.servers().size();
-    return streams_[row + peer.position];
-}
 
 inline BoundOracle::Peer& BoundOracle::peer_of(const ServerShadow& leader,
                                                const ServerShadow& peer) {
-    const std::size_t row = leader.position * shadow_.servers().size();
-    Peer& known = peers_[row + peer.position];
+    Peer& known = peers_.of(leader, peer);
     if (known.term != leader.memory.term) known = Peer{.term = leader.memory.term};
     return known;
 }
@@ -68,7 +62,7 @@ void BoundOracle::before_step(const ServerShadow& server, const Observation& now
     const auto* reply = std::get_if<AppendEntriesReply>(&recv->message);
     if (reply == nullptr || reply->success) return;
     if (const ServerShadow* peer = shadow_.find_server(recv->from)) {
-        stream_of(server, *peer).refused = true;
+        streams_.of(server, *peer).refused = true;
     }
 }
 
@@ -317,7 +311,7 @@ void BoundOracle::on_send(const ServerShadow& from, const ServerShadow& to, cons
     if (count == 0 || end > from.memory.log.last_index()) return;
     judge_size(from, send, prev, count);
 
-    Stream& stream = stream_of(from, to);
+    Stream& stream = streams_.of(from, to);
     if (stream.term != append->term || stream.epoch != append->epoch) {
         stream = Stream{append->term, append->epoch, prev, prev, LogIndex(), {}, false};
     }
@@ -343,7 +337,7 @@ void BoundOracle::on_send(const ServerShadow& from, const ServerShadow& to, cons
 }
 
 void BoundOracle::on_match(const ServerShadow& leader, const ServerShadow& peer, LogIndex match) {
-    Stream& stream = stream_of(leader, peer);
+    Stream& stream = streams_.of(leader, peer);
     if (stream.term == leader.memory.term) stream.match = std::max(stream.match, match);
     Peer& known = peer_of(leader, peer);
     const bool arrives = known.match < known.snapshot && known.snapshot <= match;

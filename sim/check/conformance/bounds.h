@@ -25,8 +25,6 @@
 // not used as evidence; they are checked. Known bugs of this kind: F01, F02, F08 (scenarios/bugs).
 #pragma once
 
-#include <vector>
-
 #include "core/base/inlining.h"
 #include "sim/check/shadow/fifo.h"
 #include "sim/check/shadow/shadow.h"
@@ -106,7 +104,6 @@ class BoundOracle {
         Moment snapshot_moved;
         Moment loads;  // since then it may be loading the snapshot that it has received
     };
-    Stream& stream_of(const ServerShadow& leader, const ServerShadow& peer);
     Peer& peer_of(const ServerShadow& leader, const ServerShadow& peer);
     uint64_t bytes_up_to(const ServerShadow& server, LogIndex index) const {
         return shadow_.tree[server.memory.log.find(index)].bytes;
@@ -129,8 +126,8 @@ class BoundOracle {
 
     Shadow& shadow_;
     Findings& findings_;
-    std::vector<Stream> streams_;  // by position of the leader, then of the peer
-    std::vector<Peer> peers_;      // in the same order
+    ByPair<Stream> streams_;
+    ByPair<Peer> peers_;
     SinceStart<Policy> policies_;
 };
 

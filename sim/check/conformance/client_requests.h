@@ -21,7 +21,7 @@
 // reports for each proposal and read, and which commands were executed.
 #pragma once
 
-#include <map>
+#include <boost/container/flat_map.hpp>
 #include <optional>
 #include <vector>
 
@@ -146,7 +146,8 @@ class RequestOracle {
     Findings& findings_;
     const ExactlyOnce& executed_;
     SinceStart<Requests> servers_;
-    std::map<SessionId, uint64_t> acknowledged_;  // no client waits for replies below this sequence
+    // No client waits for replies below this sequence.
+    boost::container::flat_map<SessionId, uint64_t> acknowledged_;
 };
 
 }  // namespace wavetank

@@ -42,7 +42,7 @@ void FlowOracle::take_members(const ServerStep& step, Leader& leader, Configurat
     const Configuration& members = shadow_.tree[in_force].configuration;
     for (const ServerShadow& other : shadow_.servers()) {
         Peer& peer = leader.peers[other.position];
-        const bool member = other.id != step.server.id && contains(members.all(), other.id);
+        const bool member = other.id != step.server.id && is_member_of(members, other.id);
         if (member && !peer.member) begin_anew(step, peer, shadow_.tree.index_of(in_force));
         peer.member = member;
     }

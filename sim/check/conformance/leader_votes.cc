@@ -17,7 +17,7 @@ bool LeaderOracle::take_vote(const ServerStep& step, Leader& leader,
     }
     Peer& peer = leader.peers[from->position];
     if (reply.epoch != peer.epoch) return false;
-    if (!contains(shadow_.tree[leader.configuration].configuration.all(), from->id)) return false;
+    if (!is_member_of(shadow_.tree[leader.configuration].configuration, from->id)) return false;
     const Instant now = step.server.memory.local_time;
     if (now - peer.heard >= step.server.options.election_timeout_max) peer.kept_up = now;
     peer.heard = now;

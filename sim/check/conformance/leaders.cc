@@ -132,7 +132,7 @@ void LeaderOracle::on_send(const ServerShadow& from, const ServerShadow& to, con
 // A leader goes on sending to removed members for an election timeout, so that they learn of their
 // removal.
 void LeaderOracle::judge_recipient(const ServerShadow& from, const Leader& leader, ServerId to) {
-    if (!leader.all_told || contains(shadow_.configuration_of(from).all(), to)) return;
+    if (!leader.all_told || is_member_of(shadow_.configuration_of(from), to)) return;
     const Duration since = from.memory.local_time - leader.configured;
     findings_.report(
         kLeaderWork,
@@ -178,14 +178,14 @@ void LeaderOracle::take_configuration(const ServerStep& step, Leader& leader,
     const Configuration& after = shadow_.tree[in_force].configuration;
     if (after.joint()) judge_new_voters(step, leader, after);
     for (const ServerId id : before.all()) {
-        if (contains(after.all(), id)) continue;
+        if (is_member_of(after, id)) continue;
         leader.departed.emplace_back(id, step.server.memory.local_time);
     }
     std::erase_if(leader.departed,
-                  [&](const auto& gone) { return contains(after.all(), gone.first); });
+                  [&](const auto& gone) { return is_member_of(after, gone.first); });
     for (const ServerId id : after.all()) {
         const ServerShadow* known = shadow_.find_server(id);
-        if (known == nullptr || contains(before.all(), id)) continue;
+        if (known == nullptr || is_member_of(before, id)) continue;
         Peer& peer = leader.peers[known->position];
         peer = Peer();
         peer.heard = peer.kept_up = step.server.memory.local_time;
@@ -206,7 +206,7 @@ void LeaderOracle::judge_idle_peers(const ServerStep& step, Leader& leader) {
         if (!waits) continue;
         const ServerId id = shadow_.servers()[position].id;
         const auto& members = shadow_.tree[leader.configuration].configuration.all();
-        if (id == step.server.id || !contains(members, id)) continue;
+        if (id == step.server.id || !contains_sorted(members, id)) continue;
         findings_.report(
             kLeaderWork,
             "server {}, leader of term {}, has a log up to index {}, but sends nothing more to "
@@ -219,7 +219,7 @@ inline void LeaderOracle::take_answer(const ServerStep& step, Leader& leader,
                                       const Answer& answer) {
     const ServerShadow* from = shadow_.find_server(step.recv->from);
     if (from == nullptr || answer.term != leader.term || step.refused) return;
-    if (!contains(shadow_.tree[leader.configuration].configuration.all(), from->id)) return;
+    if (!is_member_of(shadow_.tree[leader.configuration].configuration, from->id)) return;
     Peer& peer = leader.peers[from->position];
     if (!answer.only_term && answer.epoch != peer.epoch) return;
     const Options& options = step.server.options;

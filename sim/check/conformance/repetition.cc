@@ -13,7 +13,7 @@ void RepetitionOracle::before_step(const ServerShadow& server, const Observation
     const auto* reply = std::get_if<AppendEntriesReply>(&recv->message);
     if (reply == nullptr || reply->success) return;
     if (const ServerShadow* peer = shadow_.find_server(recv->from)) {
-        stream_of(server, *peer).next = Next::Probe;
+        streams_.of(server, *peer).next = Next::Probe;
     }
 }
 
@@ -23,7 +23,7 @@ void RepetitionOracle::on_send(const ServerShadow& from, const ServerShadow& to,
         append == nullptr ? 0 : std::max(append->entries.size(), send.entries_to_fetch);
     const bool snapshot = std::holds_alternative<InstallSnapshot>(send.message);
     if (count == 0 && !snapshot) return;
-    Stream& stream = stream_of(from, to);
+    Stream& stream = streams_.of(from, to);
     if (snapshot) {
         stream.next = std::min(stream.next, Next::First);
         return;

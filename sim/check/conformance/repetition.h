@@ -10,8 +10,6 @@
 // Evidence: the entries in the messages, and the rejections and answers that reach the leader.
 #pragma once
 
-#include <vector>
-
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/findings.h"
 #include "sim/observe/observation.h"
@@ -22,9 +20,7 @@ class RepetitionOracle {
  public:
     // Both outlive the oracle.
     RepetitionOracle(Shadow& shadow, Findings& findings)
-        : shadow_(shadow),
-          findings_(findings),
-          streams_(shadow.servers().size() * shadow.servers().size()) {}
+        : shadow_(shadow), findings_(findings), streams_(shadow.servers().size()) {}
 
     // Notes a rejection in the step's input. `server` is still as before the step.
     void before_step(const ServerShadow& server, const Observation& now);
@@ -45,14 +41,10 @@ class RepetitionOracle {
         Next next = Next::Probe;
         LogIndex end;  // last index of the last message with entries
     };
-    Stream& stream_of(const ServerShadow& leader, const ServerShadow& peer) {
-        const std::size_t row = leader.position * shadow_.servers().size();
-        return streams_[row + peer.position];
-    }
 
     Shadow& shadow_;
     Findings& findings_;
-    std::vector<Stream> streams_;  // by position of the leader, then of the peer
+    ByPair<Stream> streams_;
 };
 
 }  // namespace wavetank

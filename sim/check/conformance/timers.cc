@@ -127,7 +127,8 @@ void TimerOracle::count_votes(const ServerStep& step, Timers& timers) {
         return voter.id == step.server.id || contains(voters, voter.id);
     };
     const Configuration& members = shadow_.configuration_of(step.server);
-    if (!shadow_.majority(members, votes)) return;
+    const bool are_too_few = voters.size() + 1 <= members.voters().size() / 2;
+    if (are_too_few || !shadow_.majority(members, votes)) return;
     findings_.report(
         kElectionTimeout, "server {} stays {} in term {}, although it has the votes of {}",
         step.server.id, name_of(step.now.role), step.now.current_term, shadow_.who(members, votes));

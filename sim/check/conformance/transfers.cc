@@ -29,7 +29,7 @@ void TransferOracle::on_send(const ServerShadow& from, const ServerShadow& to, c
     const auto* install = std::get_if<InstallSnapshot>(&send.message);
     const auto* append = std::get_if<AppendEntries>(&send.message);
     if (install == nullptr && append == nullptr) return;
-    Transfer& known = transfer(from, to);
+    Transfer& known = transfers_.of(from, to);
     const uint64_t epoch = install != nullptr ? install->epoch : append->epoch;
     if (known.term != from.memory.term || known.epoch != epoch) {
         known = Transfer{.term = from.memory.term, .epoch = epoch};
@@ -109,7 +109,7 @@ void TransferOracle::judge_count(const ServerShadow& leader) {
     const Configuration& members = shadow_.configuration_of(leader);
     const auto& servers = shadow_.servers();
     const auto count = std::count_if(servers.begin(), servers.end(), [&](const auto& peer) {
-        const Transfer& known = transfer(leader, peer);
+        const Transfer& known = transfers_.of(leader, peer);
         return members.contains(peer.id) && peer.disk.hard_state.joined && known.snapshot &&
                known.term == leader.memory.term &&
                leader.memory.local_time - known.moved < patience;
@@ -127,7 +127,7 @@ void TransferOracle::before_step(const ServerShadow& server, const Observation& 
     if (recv == nullptr || server.memory.role != Role::Leader) return;
     const ServerShadow* peer = shadow_.find_server(recv->from);
     if (peer == nullptr) return;
-    Transfer& known = transfer(server, *peer);
+    Transfer& known = transfers_.of(server, *peer);
     if (const auto* reply = std::get_if<InstallSnapshotReply>(&recv->message)) {
         const bool of_this = reply->term == known.term && reply->epoch == known.epoch &&
                              reply->index == known.snapshot;
@@ -144,7 +144,7 @@ void TransferOracle::before_step(const ServerShadow& server, const Observation& 
 
 void TransferOracle::on_match(const ServerShadow& leader, const ServerShadow& peer,
                               LogIndex match) {
-    Transfer& known = transfer(leader, peer);
+    Transfer& known = transfers_.of(leader, peer);
     if (known.term != leader.memory.term) return;
     if (match < known.match) known.catches_up_to = LogIndex();  // it has no vote any more
     known.match = match;
@@ -162,7 +162,7 @@ void TransferOracle::members_changed(const ServerShadow& leader) {
         // The transfer to a removed server goes on for a short time.
         const bool joins =
             !before.contains(peer.id) && shadow_.configuration_of(leader).contains(peer.id);
-        if (joins) transfer(leader, peer) = {};
+        if (joins) transfers_.of(leader, peer) = {};
     }
 }
 
@@ -172,7 +172,7 @@ void TransferOracle::snapshot_taken(const ServerShadow& server, const Observatio
     for (const ServerId id : shadow_.configuration_of(server).all()) {
         const ServerShadow* peer = shadow_.find_server(id);
         if (peer == nullptr || id == server.id) continue;
-        const Transfer& known = transfer(server, *peer);
+        const Transfer& known = transfers_.of(server, *peer);
         if (known.term != server.memory.term || known.may_have_ended) continue;
         if (known.snapshot && server.memory.local_time - known.moved < patience) {
             findings_.report(kTransfers,

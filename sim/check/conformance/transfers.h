@@ -15,8 +15,6 @@
 // Evidence: the messages of the transfer and their answers, and the beginning of the leader's log.
 #pragma once
 
-#include <vector>
-
 #include "core/base/inlining.h"
 #include "sim/check/shadow/shadow.h"
 #include "sim/observe/findings.h"
@@ -28,9 +26,7 @@ class TransferOracle {
  public:
     // Both outlive the oracle.
     TransferOracle(Shadow& shadow, Findings& findings)
-        : shadow_(shadow),
-          findings_(findings),
-          transfers_(shadow.servers().size() * shadow.servers().size()) {}
+        : shadow_(shadow), findings_(findings), transfers_(shadow.servers().size()) {}
 
     // Notes an answer of a follower in the step's input. `server` is still as before the step.
     WAVETANK_OUTLINE void before_step(const ServerShadow& server, const Observation& now);
@@ -59,10 +55,6 @@ class TransferOracle {
         // The peer has no vote, so the leader may have begun anew. Its next message shows that.
         bool may_have_ended = false;
     };
-    Transfer& transfer(const ServerShadow& leader, const ServerShadow& peer) {
-        const std::size_t row = leader.position * shadow_.servers().size();
-        return transfers_[row + peer.position];
-    }
 
     WAVETANK_RARE void judge_message(const ServerShadow& from, const Send& send,
                                      const InstallSnapshot& install, const Transfer& known);
@@ -71,8 +63,8 @@ class TransferOracle {
 
     Shadow& shadow_;
     Findings& findings_;
-    ServerId begun_by_;                // has just begun a transfer that is not judged yet
-    std::vector<Transfer> transfers_;  // by position of the leader, then of the peer
+    ServerId begun_by_;  // has just begun a transfer that is not judged yet
+    ByPair<Transfer> transfers_;
 };
 
 }  // namespace wavetank

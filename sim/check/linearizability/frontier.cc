@@ -17,6 +17,20 @@ constexpr uint64_t bit_of(unsigned slot) {
 
 }  // namespace
 
+// Most pairs differ in their open operations, so one branch tests all of these.
+inline bool Frontier::dominates(const Configuration& better, const Configuration& worse) const {
+    const uint64_t differ = better.done ^ worse.done;
+    const uint64_t rigid = open_ & ~open_observers_ & ~open_absorbable_;
+    const uint64_t unsatisfied = worse.done & ~better.done & open_observers_;
+    const uint64_t less_free = open_absorbable_ & ~better.absorbable & (differ | worse.absorbable);
+    if (((differ & rigid) | unsatisfied | less_free) != 0) return false;
+    for (uint32_t rest = class_slots_; rest != 0; rest &= rest - 1) {
+        const auto slot = static_cast<unsigned>(std::countr_zero(rest));
+        if (better.used[slot] > worse.used[slot]) return false;
+    }
+    return true;
+}
+
 void Frontier::Antichain::clear() {
     for (const Configuration& each : items_) {
         // The configuration may have changed to a value that has no chain here.
@@ -32,9 +46,13 @@ bool Frontier::Antichain::insert(const Configuration& configuration, const Front
             std::max<std::size_t>(configuration.value + 1, 2 * first_of_value_.size()), kNever);
     }
     uint32_t* link = &first_of_value_[configuration.value];
-    while (*link != kNever) {
+    uint64_t comparisons = 0;
+    for (; *link != kNever; comparisons += 2) {
         Configuration& other = items_[*link];
-        if (frontier.dominates(other, configuration)) return false;
+        if (frontier.dominates(other, configuration)) {
+            frontier.comparisons_ += comparisons + 1;
+            return false;
+        }
         if (frontier.dominates(configuration, other)) {
             other.dominated = true;
             *link = next_[*link];
@@ -42,6 +60,7 @@ bool Frontier::Antichain::insert(const Configuration& configuration, const Front
             link = &next_[*link];
         }
     }
+    frontier.comparisons_ += comparisons;
     const uint32_t first = first_of_value_[configuration.value];
     first_of_value_[configuration.value] = static_cast<uint32_t>(items_.size());
     items_.push_back(configuration);
@@ -309,19 +328,6 @@ void Frontier::settle(Configuration& configuration) const {
             (open_observers_ & bit) != 0 ? configuration.done : configuration.absorbable;
         where |= bit;
     }
-}
-
-bool Frontier::dominates(const Configuration& better, const Configuration& worse) const {
-    ++comparisons_;
-    const uint64_t differ = better.done ^ worse.done;
-    const uint64_t rigid = open_ & ~open_observers_ & ~open_absorbable_;
-    if ((differ & rigid) != 0) return false;
-    if ((worse.done & ~better.done & open_observers_) != 0) return false;
-    if ((open_absorbable_ & ~better.absorbable & (differ | worse.absorbable)) != 0) return false;
-    if (class_slots_ == 0) return true;
-    bool fewer = true;
-    for (std::size_t i = 0; i < kUnknownClassesMax; ++i) fewer &= better.used[i] <= worse.used[i];
-    return fewer;
 }
 
 void Frontier::close_slot(unsigned slot) {

@@ -364,7 +364,7 @@ void wiped(Shadow& shadow, Findings& findings, ServerShadow& server) {
         return other.memory.role == Role::Leader &&
                shadow.configuration_of(other).contains(server.id);
     };
-    const bool member = contains(shadow.choosing_configuration().all(), server.id) ||
+    const bool member = is_member_of(shadow.choosing_configuration(), server.id) ||
                         std::any_of(shadow.servers().begin(), shadow.servers().end(), has_added);
     for (const auto& [term, index] : lost.acknowledged.items()) {
         LogIndex& before = server.acknowledged_before.of(term);

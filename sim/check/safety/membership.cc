@@ -38,7 +38,7 @@ bool is_quorum(const Configuration& configuration, const Ids& all, uint32_t set)
 // True if every majority of `x` and every majority of `y` have a server in common.
 bool majorities_meet(const Ids& x, const Ids& y) {
     const auto common = static_cast<std::size_t>(
-        std::count_if(x.begin(), x.end(), [&](ServerId id) { return contains(y, id); }));
+        std::count_if(x.begin(), x.end(), [&](ServerId id) { return contains_sorted(y, id); }));
     // A majority first takes the servers that are only in its own half. `shared` is the number that
     // it must take from the common ones.
     const auto shared = [&](const Ids& half) {
@@ -172,7 +172,7 @@ void configuration_is_active(Shadow& shadow, Findings& findings, ServerShadow& s
     const ConfigurationId id = shadow.tree[server.memory.log.last()].configuration;
     server.memory.configuration_checked = id;
     const Configuration& expected = shadow.configuration_of(server);
-    if (now.configuration->members() == expected.members()) return;
+    if (*now.configuration == expected) return;
     findings.report(kActiveConfiguration,
                     "server {} ({}, term {}) uses the configuration {}; the newest one in its log, "
                     "at index {}, is {}",

@@ -14,8 +14,8 @@ enum class Seat : uint8_t { None, Learner, Voter };
 
 // The outgoing half of a joint configuration does not count.
 Seat seat_in(const Configuration& members, ServerId id) {
-    if (contains(members.voters(), id)) return Seat::Voter;
-    return contains(members.learners(), id) ? Seat::Learner : Seat::None;
+    if (contains_sorted(members.voters(), id)) return Seat::Voter;
+    return contains_sorted(members.learners(), id) ? Seat::Learner : Seat::None;
 }
 
 struct Way {

@@ -293,7 +293,7 @@ void leader_stickiness(Shadow& shadow, Findings& findings, ServerShadow& server,
         const bool adopted =
             now.current_term > server.memory.term && now.current_term == vote->term;
         if (vote->transfer || !adopted || !leader_is_fresh(shadow, server, recv->from)) return;
-        const bool member = contains(shadow.choosing_configuration().all(), recv->from);
+        const bool member = is_member_of(shadow.choosing_configuration(), recv->from);
         findings.report(kStickiness,
                         "server {} adopts term {} from a RequestVote of server {}{}, although it "
                         "heard the leader of term {} {} ago by its own clock",

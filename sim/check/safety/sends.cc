@@ -218,7 +218,7 @@ void SendJudge::operator()(const AppendEntries& message) {
     from_.memory.round_sent.raise(message.term, message.round);
     ServerShadow* receiver = shadow_.find_server(to_);
     if (receiver == nullptr) return;
-    from_.sent[receiver->position].raise(message.term, end);
+    shadow_.sent.of(from_, *receiver).raise(message.term, end);
     // The leader tries another index, although its older messages may still fill a slow link.
     MemoryShadow::Refusals& refusals = receiver->memory.refusals;
     if (refusals.term == message.term && refusals.index != prev) refusals = {};
@@ -273,7 +273,7 @@ void SendJudge::operator()(const AppendEntriesReply& message) {
             "server {} acknowledges an entry that the leader's log does not have", from_.id);
         return;
     }
-    const Reached& sent = shadow_.server(to_).sent[from_.position];
+    const Reached& sent = shadow_.sent.of(shadow_.server(to_), from_);
     if (sent.term == message.term && match > sent.end) {
         findings_.report(kAckTruth,
                          {fact(to_, "leads term {} and has sent it entries up to index {}",
@@ -324,7 +324,7 @@ void SendJudge::operator()(const InstallSnapshot& message) {
     }
     const ServerShadow* receiver = shadow_.find_server(to_);
     if (receiver == nullptr) return;
-    from_.sent[receiver->position].raise(message.term, meta.index());
+    shadow_.sent.of(from_, *receiver).raise(message.term, meta.index());
 }
 
 void SendJudge::operator()(const InstallSnapshotReply& message) {
@@ -410,7 +410,7 @@ void rejection_received(Shadow& shadow, const ServerShadow& server, const Observ
 void ack_truth(Shadow& shadow, Findings& findings, const ServerShadow& leader, ServerId peer,
                LogIndex match) {
     // Acknowledgements of a removed server do not count, and its disk may be gone.
-    if (!match || !contains(shadow.configuration_of(leader).all(), peer)) return;
+    if (!match || !is_member_of(shadow.configuration_of(leader), peer)) return;
     const ServerShadow* holder = shadow.find_server(peer);
     if (holder != nullptr && holder->lost_acknowledged(leader.memory.term, match)) return;
     const LogIndex* acknowledged =

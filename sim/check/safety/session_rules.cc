@@ -1,4 +1,4 @@
-// Uses a list and simple loops, because a run has few sessions.
+// Uses lists and simple loops. Two bounds tell when a loop over all sessions is needed.
 #include "sim/check/safety/session_rules.h"
 
 #include <fmt/format.h>
@@ -9,6 +9,11 @@
 #include "core/base/text.h"
 
 namespace wavetank {
+
+const SessionRules::Session* SessionRules::find(SessionId id) const {
+    const auto found = std::ranges::lower_bound(sessions_, id, {}, &Session::id);
+    return found != sessions_.end() && found->id == id ? &*found : nullptr;
+}
 
 // Clocks may have any value, so the difference of two times may not fit into a Duration.
 bool SessionRules::is_too_old(Instant used) const {
@@ -65,8 +70,8 @@ std::string SessionRules::words_of(SessionId id) const {
             "it has a request id; {} are known, request_ids_max is {}, reply_bytes_max {}",
             named_.size(), limits_.request_ids_max, limits_.reply_bytes_max);
     }
-    const auto session = std::ranges::find(sessions_, id, &Session::id);
-    if (session == sessions_.end()) return fmt::format("session {} has ended", id.value());
+    const Session* session = find(id);
+    if (session == nullptr) return fmt::format("session {} has ended", id.value());
     return fmt::format(
         "session {} waits for commands from {} on, and has {} replies with {} bytes; replies_max "
         "is {}, reply_bytes_max {}",
@@ -75,15 +80,12 @@ std::string SessionRules::words_of(SessionId id) const {
 }
 
 bool SessionRules::is_open(SessionId id) const {
-    return std::any_of(sessions_.begin(), sessions_.end(),
-                       [id](const Session& open) { return open.id == id; });
+    return find(id) != nullptr;
 }
 
 bool SessionRules::has_reply(SessionId id, uint64_t sequence) const {
-    const auto is_it = [sequence](const Done& done) { return done.sequence == sequence; };
-    return std::any_of(sessions_.begin(), sessions_.end(), [&](const Session& open) {
-        return open.id == id && std::any_of(open.done.begin(), open.done.end(), is_it);
-    });
+    const Session* session = find(id);
+    return session != nullptr && std::ranges::count(session->done, sequence, &Done::sequence) > 0;
 }
 
 uint64_t SessionRules::Session::reply_bytes() const {
@@ -93,10 +95,18 @@ uint64_t SessionRules::Session::reply_bytes() const {
 }
 
 void SessionRules::enforce_limits() {
+    if (reply_bytes_bound_ <= limits_.reply_bytes_max && sessions_.size() <= limits_.sessions_max &&
+        named_.size() <= limits_.request_ids_max) {
+        return;
+    }
+    reply_bytes_bound_ = 0;
     const auto too_many = [this](const auto& all, uint64_t most, auto bytes_of) {
         uint64_t bytes = 0;
         for (const auto& each : all) bytes += bytes_of(each);
-        return all.size() > most || (all.size() > 1 && bytes > limits_.reply_bytes_max);
+        const bool has_excess =
+            all.size() > most || (all.size() > 1 && bytes > limits_.reply_bytes_max);
+        if (!has_excess) reply_bytes_bound_ += bytes;
+        return has_excess;
     };
     while (too_many(sessions_, limits_.sessions_max,
                     [](const Session& session) { return session.reply_bytes(); })) {
@@ -122,6 +132,7 @@ bool SessionRules::carries_out(Session& session, const Done& command) {
                     [&](const Done& earlier) { return earlier.sequence == command.sequence; });
     if (repeated) return false;
     session.done.push_back(command);
+    reply_bytes_bound_ += command.reply_bytes;
     enforce_limits();
     return true;
 }
@@ -138,6 +149,7 @@ bool SessionRules::carries_out_named(const Named& command) {
                                    [&](const Named& earlier) { return earlier.id == command.id; });
     if (known) return false;
     named_.push_back(command);
+    reply_bytes_bound_ += command.reply_bytes;
     enforce_limits();
     return true;
 }
@@ -165,10 +177,8 @@ bool SessionRules::apply(LogIndex index, const Entry& entry,
         enforce_limits();
         return false;
     }
-    const auto session = std::find_if(sessions_.begin(), sessions_.end(), [&](const Session& open) {
-        return open.id == command->session;
-    });
-    if (session == sessions_.end()) return false;
+    const auto session = std::ranges::lower_bound(sessions_, command->session, {}, &Session::id);
+    if (session == sessions_.end() || session->id != command->session) return false;
     if (command->kind == SessionCommandKind::Close) {
         ended_.emplace_back(*session, "its client closes it");
         sessions_.erase(session);

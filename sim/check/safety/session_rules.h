@@ -63,6 +63,8 @@ class SessionRules {
         Instant time;
         uint64_t reply_bytes;
     };
+    // Null if it is not open.
+    const Session* find(SessionId id) const;
     bool is_too_old(Instant used) const;
     void pass_time(Instant entry);
     void expire();
@@ -75,8 +77,9 @@ class SessionRules {
     SessionLimits limits_;
     Instant entry_time_;
     Instant time_;
-    Instant none_used_before_;  // not later than the last use of any session
-    std::vector<Session> sessions_;
+    Instant none_used_before_;        // not later than the last use of any session
+    uint64_t reply_bytes_bound_ = 0;  // not less than the size of all kept replies
+    std::vector<Session> sessions_;   // by id, increasing
     std::vector<std::pair<Session, const char*>> ended_;  // by the last entry, with the reason
     std::vector<Named> named_;                            // oldest first
 };

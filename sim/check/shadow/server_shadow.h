@@ -159,9 +159,6 @@ struct ServerShadow {
         const LogIndex* acknowledged = acknowledged_before.find(term);
         return acknowledged != nullptr && *acknowledged >= index;
     }
-    // As a leader: the highest index (prev_log_index + n) that its AppendEntries of `term`, or its
-    // snapshots, have reached at each server. By position.
-    std::vector<Reached> sent;
 
     // The first time when the error of its clock exceeded its bound, or, if it has no bound and the
     // servers use leases, when the clock jumped forward.

@@ -14,6 +14,7 @@ namespace wavetank {
 
 Shadow::Shadow(Cluster cluster)
     : tree(cluster.initial, cluster.past ? std::optional(cluster.past->last) : std::nullopt),
+      sent(cluster.servers.size()),
       beyond_limit_(cluster.beyond_limit),
       depends_on_time_(cluster.depends_on_time),
       queries_see_time_(cluster.queries_see_time) {
@@ -22,7 +23,6 @@ Shadow::Shadow(Cluster cluster)
     for (std::size_t i = 0; i < servers_.size(); ++i) {
         servers_[i].id = cluster.servers[i];
         servers_[i].position = i;
-        servers_[i].sent.resize(servers_.size());
         if (numbered_ == i && servers_[i].id.value() == i + 1) ++numbered_;
     }
     if (cluster.past) begin_after(*cluster.past);

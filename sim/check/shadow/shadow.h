@@ -21,6 +21,7 @@
 #include "core/base/ids.h"
 #include "core/base/inlining.h"
 #include "core/quorum/configuration.h"
+#include "sim/check/shadow/by_pair.h"
 #include "sim/check/shadow/by_term.h"
 #include "sim/check/shadow/entry_tree.h"
 #include "sim/check/shadow/log_shadow.h"
@@ -47,14 +48,22 @@ struct Cluster {
 };
 
 inline bool contains(const std::vector<ServerId>& ids, ServerId id) {
+    return std::find(ids.begin(), ids.end(), id) != ids.end();
+}
+// Requires increasing ids, as in the lists of a configuration.
+inline bool contains_sorted(const std::vector<ServerId>& ids, ServerId id) {
     // In most clusters the ids are 1, 2, 3, ...
     const std::size_t guess = id.value() - std::size_t{1};
     if (guess < ids.size() && ids[guess] == id) return true;
-    return std::find(ids.begin(), ids.end(), id) != ids.end();
+    return std::binary_search(ids.begin(), ids.end(), id);
+}
+inline bool is_member_of(const Configuration& configuration, ServerId id) {
+    return contains_sorted(configuration.all(), id);
 }
 // True for a voter of either half.
 inline bool votes_in(const Configuration& configuration, ServerId id) {
-    return contains(configuration.voters(), id) || contains(configuration.outgoing(), id);
+    return contains_sorted(configuration.voters(), id) ||
+           contains_sorted(configuration.outgoing(), id);
 }
 
 // The winner of a term, and its log.
@@ -196,6 +205,9 @@ class Shadow {
 
     EntryTree tree;
     ByTerm<LeadershipRecord> leaderships;
+    // By leader and peer: the highest index (prev_log_index + n) that the leader's AppendEntries of
+    // `term`, or its snapshots, have reached.
+    ByPair<Reached> sent;
     LogShadow chosen;  // the chosen entries
     Instant now;       // true time
 
