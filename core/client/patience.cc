@@ -30,6 +30,7 @@ void PatientProcess::on_reply(ServerId from, const ClientReply& reply, Instant n
 }
 
 void PatientProcess::resume_due(Instant now) {
+    if (waiting_ == 0) return;
     for (const auto& [id, known] : servers_) {
         for (const Window* window : {&known.commands, &known.queries}) {
             while (PatientLane* lane = window->next(now)) lane->host_.resume();
@@ -52,7 +53,9 @@ bool PatientLane::await_turn(const ClientRequest& request, const Wait& wait) {
     if (!window.is_open(host_.now())) {
         SOMETIMES("a request waits in its client for its turn");
         const auto place = window.enter(*this, wait.give_up);
+        ++process_.waiting_;
         const bool has_stayed = stay(wait, &window, true);
+        --process_.waiting_;
         window.leave(place);
         if (!has_stayed) {
             host_.refuse(ReplyStatus::NotLeader, ServerId());

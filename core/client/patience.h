@@ -46,7 +46,8 @@ class PatientProcess {
 
     const uint64_t burst_bytes_;
     std::map<ServerId, Server> servers_;
-    ServerId last_id_;  // nearly all requests go to one server
+    std::size_t waiting_ = 0;  // lanes that wait for their turn, in all windows
+    ServerId last_id_;         // nearly all requests go to one server
     Server* last_ = nullptr;
 };
 
