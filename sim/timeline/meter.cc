@@ -69,9 +69,15 @@ bool Meter::leads(uint32_t server) {
 // The servers of a store do not show who leads.
 bool Meter::has_leader() {
     if (!setup_.system.can().shows_state) return true;
-    for (uint32_t tried = 0; tried < world_.servers(); ++tried) {
-        if (leads(leader_)) return true;
-        leader_ = (leader_ + 1) % world_.servers();
+    if (leads(leader_)) return true;
+    const std::vector<uint32_t>& all = world_.possible_leaders();
+    const auto first =
+        static_cast<std::size_t>(std::ranges::upper_bound(all, leader_) - all.begin());
+    for (std::size_t tried = 0; tried < all.size(); ++tried) {
+        const uint32_t server = all[(first + tried) % all.size()];
+        if (!leads(server)) continue;
+        leader_ = server;
+        return true;
     }
     return false;
 }

@@ -10,7 +10,7 @@ namespace wavetank {
 
 std::optional<uint32_t> current_leader(const World& world) {
     std::optional<uint32_t> leader;
-    for (uint32_t i = 0; i < world.servers(); ++i) {
+    for (const uint32_t i : world.possible_leaders()) {
         const Node& node = world.node(i);
         if (!node.running() || !node.facts().leads()) continue;
         if (!leader || world.node(*leader).facts().term < node.facts().term) leader = i;

@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "core/base/check.h"
 #include "core/base/sometimes.h"
 #include "core/base/visit.h"
@@ -52,9 +54,11 @@ World::World(const WorldSetup& setup, uint64_t seed, Observer* observer, TraceSi
       observer_(observer),
       trace_(trace),
       network_({setup.servers, setup.clients}, setup.network, chance_),
-      deferred_(setup.servers) {
+      deferred_(setup.servers),
+      is_possible_leader_(setup.servers, 1) {
     CHECK(setup.nodes.size() == setup.servers);
     for (const Node::Setup& node : setup.nodes) {
+        possible_leaders_.push_back(static_cast<uint32_t>(nodes_.size()));
         nodes_.push_back(std::make_unique<Node>(*this, node));
         pair_coverage_.add_server(node.options.election_timeout_max,
                                   node.disk.storage != StorageKind::Memory);
@@ -484,12 +488,21 @@ void World::note_configuration(const ServerFacts& facts) {
     ++condition_version_;
 }
 
+void World::note_leadership(uint32_t position, bool leads) {
+    is_possible_leader_[position] = leads;
+    const auto place = std::ranges::lower_bound(possible_leaders_, position);
+    leads ? possible_leaders_.insert(place, position) : possible_leaders_.erase(place);
+}
+
 void World::stepped(const Raft& raft, const Input& input, const Output& output, StepPart part) {
     digest_.add(raft.current_term().value(), raft.commit_index().value());
+    const uint32_t position = raft.id().value() - 1;
+    const bool leads = raft.role() == Role::Leader;
+    if (leads != (is_possible_leader_[position] != 0)) note_leadership(position, leads);
     count_step(input, output, raft);
     if (tracing()) trace_step(raft, input, output, part);
     if (observer_ == nullptr) return;
-    Node& node = *nodes_[raft.id().value() - 1];
+    Node& node = *nodes_[position];
     observe_step(*observer_, raft, input, output,
                  {.clock = node.now(),
                   .write_leaves = node.write_leaves(),

@@ -179,6 +179,8 @@ class World {
     ServerId reply_sender() const { return reply_sender_; }
     // `client` is the position. The request's ClientId must be position + 1.
     void request(uint32_t client, ServerId to, const ClientRequest& request);
+    // Increasing positions. Only servers of our own core are left out, while they do not lead.
+    const std::vector<uint32_t>& possible_leaders() const { return possible_leaders_; }
     void stepped(const Raft& raft, const Input& input, const Output& output, StepPart part);
     // For servers of a library: one has handled an event, saved or loaded a snapshot, got the first
     // error of its disk, or transferred its leadership.
@@ -314,6 +316,7 @@ class World {
     void count_election(ServerId server, Term term);
     void count_news(const News& news, ServerId server);
     WAVETANK_OUTLINE void note_marks(uint64_t first);
+    WAVETANK_RARE void note_leadership(uint32_t position, bool leads);
     void count_step(const Input& input, const Output& output, const Raft& raft);
     // A server has this configuration in force, and knows this commit index.
     WAVETANK_RARE void note_configuration(const ServerFacts& facts);
@@ -348,6 +351,8 @@ class World {
     Processor::Cores cores_;
     std::vector<std::unique_ptr<Node>> nodes_;
     std::vector<std::vector<EventQueue::What>> deferred_;  // of paused nodes, by position
+    std::vector<uint32_t> possible_leaders_;
+    std::vector<uint8_t> is_possible_leader_;  // by position
     HeldMessages held_;
     Slab<PeerFlight> peer_flights_;
     Slab<SlowFlight> slow_flights_;

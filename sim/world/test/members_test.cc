@@ -52,6 +52,21 @@ class MembersTest : public testing::Test {
     uint32_t leader_ = 0;
 };
 
+TEST_F(MembersTest, TheSearchForALeaderSkipsServersThatDoNotLead) {
+    EXPECT_EQ(world().possible_leaders(), std::vector{leader_});
+    isolate_leader();
+    small_.run_for(seconds(5));
+    const std::optional<uint32_t> next = current_leader(world());
+    ASSERT_TRUE(next.has_value());
+    EXPECT_NE(*next, leader_);
+    EXPECT_EQ(world().possible_leaders(), std::vector{*next});
+}
+
+TEST_F(MembersTest, ACoreAndItsDiskShareOneListOfMembers) {
+    const ServerId* first = small_.raft(0).configuration().voters().data();
+    EXPECT_EQ(world().node(0).storage().configuration().configuration.voters().data(), first);
+}
+
 TEST_F(MembersTest, ServersOutsideWaitToBeAdded) {
     small_.run_for(seconds(5));
     for (const uint32_t outside : {3U, 4U}) {
