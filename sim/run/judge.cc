@@ -19,6 +19,10 @@
 namespace wavetank {
 namespace {
 
+// With more concurrent operations, the search for an order often does not decide. Then it is
+// cheaper to keep the log than to get it from a second run.
+constexpr uint32_t kLanesForSearchMax = 64;
+
 std::unique_ptr<RaftOracles> oracles_for(Cluster cluster, const Setup& setup, Findings& findings) {
     // The oracles of limits and of replies also have rules of safety.
     const Conformance conformance{
@@ -69,6 +73,8 @@ Judge::Judge(const Setup& setup, Findings& findings, Availability& availability)
     const bool may_watch = !setup.workload.watches.never() || !setup.workload.commands.empty();
     if (may_watch && can_.shows_core) watches_.emplace();
     if (setup.judged_by_log || (watches_ && !setup.workload.watches.never())) replies_.emplace();
+    const uint32_t lanes = setup.workload.clients * setup.workload.lanes + setup.workload.readers;
+    if (lanes > kLanesForSearchMax && can_.shows_core) replies_.emplace();
     if (can_.simulated && !can_.shows_core && can_.uses_our_machine) library_log_.emplace();
     const auto begins_cluster = [](const Step& step) {
         return step.action && (std::holds_alternative<RestoreBackup>(*step.action) ||
@@ -229,13 +235,15 @@ void Judge::judge_service() {
     });
     const Fact fact{phrase("client {}", complaint->client),
                     phrase("asks for: {}", words_of_command(last->command.body)),
-                    invoked_in_[complaint->client]};
+                    invoked_in_[complaint->client.value()]};
     findings_.report(kServiceRule, complaint->words, {fact}, subject_of(complaint->client));
 }
 
 void Judge::on_invoke(const Operation& operation) {
     availability_.on_invoke(world_->now());
-    invoked_in_[operation.client] = findings_.event();
+    if (operation.client.value() >= invoked_in_.size())
+        invoked_in_.resize(operation.client.value() + 1);
+    invoked_in_[operation.client.value()] = findings_.event();
     service_.on_invoke(operation.client.value() - 1, world_->now());
 }
 
@@ -407,7 +415,7 @@ bool Judge::judge_history() {
     }
     if (illegal || report.verdict == Linearizability::Ok) return true;
     if (library_log_) judge_by_log(*library_log_);
-    return library_log_.has_value();
+    return library_log_ || replies_;
 }
 
 }  // namespace wavetank

@@ -121,7 +121,7 @@ class Judge final : public Observer, public ClientObserver {
     ClientDuties client_duties_;
     PatienceRules patience_rules_{setup_.workload.request_timeout};
     NoEffectClaims no_effect_;
-    std::optional<Replies> replies_;  // with Setup::judged_by_log, or if clients watch
+    std::optional<Replies> replies_;  // with Setup::judged_by_log, watches or many clients
     std::optional<Watches> watches_;  // if clients may watch
     std::vector<ServerId> changed_;   // these may have had to tell watchers in the last event
     // Decides if the search cannot. A library is not run a second time, because it may have global
@@ -135,7 +135,7 @@ class Judge final : public Observer, public ClientObserver {
     std::vector<std::pair<uint64_t, uint64_t>> answers_;
     const World* world_ = nullptr;
     const History* history_ = nullptr;
-    std::map<ClientId, uint64_t> invoked_in_;  // the event of each client's last operation
+    std::vector<uint64_t> invoked_in_;  // by id: the event of each client's last operation
     bool saw_applied_ = false;
     // Set when a disk was restored from a copy. From then on only the clients' history and lost
     // votes are checked, because the other oracles remember acknowledgements that the servers have

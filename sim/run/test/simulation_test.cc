@@ -481,6 +481,27 @@ TEST(Simulation, TheLogDecidesIfACheckDoesNotFitItsBudget) {
         << what_was_found(record);
 }
 
+struct CountedMachine final : WrongReads {
+    CountedMachine() { ++made; }
+    static inline uint32_t made = 0;
+};
+
+TEST(Simulation, ManyClientsNeedNoSecondRunForTheLog) {
+    wavetank::Setup setup = calm_setup();
+    setup.duration = milliseconds(500);
+    setup.linearizability.expansions_max = 0;
+    setup.machine = make_machine<CountedMachine>;
+    const auto machines_for = [&](uint32_t clients) {
+        setup.workload.clients = clients;
+        CountedMachine::made = 0;
+        const RunRecord record = run_simulation(setup, 1);
+        EXPECT_TRUE(has_finding(record, "linearizable replies", "was not true at any time"))
+            << what_was_found(record);
+        return CountedMachine::made;
+    };
+    EXPECT_LE(machines_for(70) + setup.servers, machines_for(5));
+}
+
 TEST(Simulation, APartOfARunIsNotJudgedForWhatIsOwedAtTheEnd) {
     wavetank::Setup setup = calm_setup();
     setup.oracles = false;
