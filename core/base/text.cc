@@ -8,6 +8,7 @@
 #include <charconv>
 #include <fstream>
 #include <iterator>
+#include <sstream>
 
 #include "core/base/output_file.h"
 
@@ -139,8 +140,9 @@ std::string shell_quoted(std::string_view word) {
 std::optional<std::string> read_file(const std::string& path) {
     std::ifstream file(path, std::ios::binary);
     file.peek();  // a folder can be opened, but not read
-    if (!file) return std::nullopt;
-    return std::string(std::istreambuf_iterator<char>(file), {});
+    std::ostringstream content;
+    if (!file || !(file.eof() || content << file.rdbuf())) return std::nullopt;
+    return std::move(content).str();
 }
 
 std::optional<std::string> write_file(const std::string& path, std::string_view content) {
