@@ -37,6 +37,9 @@ for habit in atomic select goto yield foreign_loop goroutines mutexes; do
     BUG=yes gives $habit 1 && says 'election safety'
 done
 gives endless 1 && says 'hang' && says 'wait .main.go:[0-9]+'
+echo 'story: "x" clients { count: 0 } duration: "2s" liveness { owed: false }' >long.textproto
+HABIT=endless_with_call ends 2 run long.textproto --system ./mine.so --seed 1
+says 'may never end' && says 'main.go:[0-9]+'
 gives computes 0
 BUG=yes gives computes 2 && says 'main.go:[0-9]+'
 gives nobody 2 && says 'no single mutex or goroutine'

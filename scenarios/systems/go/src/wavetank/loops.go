@@ -14,6 +14,7 @@ type Loop struct {
 	strides    uint32 // since the goroutine last waited
 	round      int    // of locks.go
 	hasRested  bool
+	lockedFor  int64 // the time that it has slept with a mutex
 }
 
 // A LoopKind says what the source tells about a loop.
@@ -70,7 +71,20 @@ func (l *Loop) stride(kind LoopKind) {
 		}
 	} else if !virtualNeedsThread() {
 		pollingLoops[place], l.hasRested = true, true
+		l.countLockedRest(h)
 		h.rest()
+	}
+}
+
+// A loop that never ends looks like one that waits. If it holds a mutex, its server stands still, and the others hide that.
+func (l *Loop) countLockedRest(h *Host) {
+	const timeoutsMax = 4
+	if !hasClaim(virtualGoroutine(), nil) {
+		l.lockedFor = 0
+	} else if l.lockedFor += scaled(h.HeartbeatInterval / 4); l.lockedFor > timeoutsMax*scaled(h.ElectionTimeoutMin) {
+		var stack [8]uintptr
+		giveUp("server " + strconv.Itoa(h.ID) + " has held a mutex for several election timeouts in a loop that may never end, in " +
+			Places(stack[:runtime.Callers(1, stack[:])]) + ". If the loop waits, let it sleep")
 	}
 }
 
