@@ -42,6 +42,7 @@ HABIT=endless_with_call ends 2 run long.textproto --system ./mine.so --seed 1
 says 'may never end' && says 'main.go:[0-9]+'
 gives computes 0
 BUG=yes gives computes 2 && says 'main.go:[0-9]+'
+BUG=yes gives counts 1 && says 'election safety'
 gives nobody 2 && says 'no single mutex or goroutine'
 
 BUG=yes gives foreign_cache 1 && says 'election safety'
