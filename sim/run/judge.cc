@@ -226,10 +226,14 @@ void Judge::judge_service() {
     if (restored_) return;
     const auto complaint = service_.complaint(world_->now());
     if (!complaint) return;
-    if (world_->now() < slow_work_.explains_until(service_.limit()) ||
-        may_hide_transfer(setup_, *world_, *history_))
+    if (world_->now() < slow_work_.explains_until(service_.limit()))
         return service_.excuse(world_->now(), kSlownessExplainsIt);
     if (!a_leader_is_possible(*world_)) return service_.excuse(world_->now(), kNoLeaderIsPossible);
+    if (may_hide_transfer(setup_, *world_, *history_)) {
+        findings_.unknown(kServiceRule,
+                          complaint->words + "; but a large snapshot may be arriving");
+        return service_.excuse(world_->now(), kSlownessExplainsIt);
+    }
     const std::vector<Operation>& all = history_->operations();
     const auto last = std::find_if(all.rbegin(), all.rend(), [&](const Operation& operation) {
         return operation.client == complaint->client;

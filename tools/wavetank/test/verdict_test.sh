@@ -120,6 +120,13 @@ deadlines() {
     gives 1 behind "$far 500 }" && says 'did not become equal'
     gives 2 behind "$far 60000 }" && says 'a large snapshot may be arriving'
     gives 1 behind "$far 60000 } liveness { stuck_after: '1m' }"
+    # A deaf leader that does not step down, while another server is behind.
+    printf '#define STUDENT_KEEPS_LEADING\n#include "with_promises.c"\n' | library keeps
+    gives 2 keeps 'servers: 5 duration: "0s" network { latency { constant: "8ms" } }
+        clients { count: 2 mix { put: 1 } value_bytes: 60000 request_timeout: "100ms" }
+        step { when { operations_ok: 70 } partition { shape: ISOLATE target { random_followers: 1 } } }
+        step { when { operations_ok: 80 } partition { shape: DEAF target { leader: true } } }
+        step { after: "11s" heal_network {} }' --seed 1 && says 'has waited.*a large snapshot may be arriving'
     student good
     gives 2 good 'step { when { metric: TERM min: 1000 } }' && says 'give this step a bound with within'
     echo 'story: "x" duration: "0s" clients { think { constant: "1s" } } step { when { operations_ok: 400 } }' >a.textproto
