@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/base/text.h"
 #include "reports/reproduction.h"
 #include "sim/setup/limits.h"
 
@@ -51,7 +52,14 @@ Tally tally_of(const std::vector<Selected>& scenarios, const Tally::Options& opt
 }
 
 std::optional<Error> make_wanted_runs(Runner& runner, const std::vector<Selected>& scenarios,
-                                      Tally* tally) {
+                                      Tally* tally,
+                                      const std::function<void(const std::string&)>& show) {
+    uint64_t count = 0;
+    const auto tick = [&] {
+        if (show)
+            show(counted(count, "further run", "further runs") +
+                 " so far, for steps or limits that the given seeds have left open");
+    };
     const std::vector<const Selected*> all = with_variants(scenarios);
     while (runner.signal() == 0) {
         const std::vector<Tally::Run> wanted = tally->wanted();
@@ -67,9 +75,11 @@ std::optional<Error> make_wanted_runs(Runner& runner, const std::vector<Selected
         };
         const auto done = [&](const RunOutcome& made) {
             const auto [scenario, seed] = made.task;
+            ++count;
             tally->add_wanted(scenario, made.record, command_of(runner, *all[scenario], seed));
         };
-        if (auto error = runner.run_all({.next = next, .job = job, .done = done})) return error;
+        if (auto error = runner.run_all({.next = next, .job = job, .done = done, .tick = tick}))
+            return error;
     }
     return std::nullopt;
 }

@@ -283,7 +283,7 @@ Result<int> run_hunt(const Program& program, const Arguments& arguments, Runner&
     }
     if (auto error = merge_others(runner, results.value(), request.value().others)) return *error;
     HuntOptions options = request.value().options;
-    options.shrinking = shown_trials(program);
+    options.shrinking = shown_trials(program, TrialLimits().budget, "leaves it to the next hunt");
     options.known = selected.value().known;
     options.known.set(option::kStrictKnown.in(arguments) ? KnownFailures::WhenGone::Fail
                                                          : KnownFailures::WhenGone::Tell);

@@ -232,7 +232,12 @@ void RunSession::print_next_drawn() {
 // Makes the further runs that the tally wants first.
 std::optional<Error> RunSession::judge_requirements() {
     if (missing_runs(session_).empty()) {
-        if (auto error = make_wanted_runs(runner_, scenarios_, &tally_)) return error;
+        const auto show = [this](const std::string& line) {
+            if (!request_.quiet) progress_.show(line);
+        };
+        std::optional<Error> error = make_wanted_runs(runner_, scenarios_, &tally_, show);
+        progress_.clear();
+        if (error) return error;
         session_.interrupted = runner_.signal() != 0 && !tally_.wanted().empty();
     }
     const auto explain = [this](uint32_t scenario, LimitTally::Judged* limit) {

@@ -124,13 +124,13 @@ Result<int> show_with_runner(const Program& program, const Arguments& arguments,
     return with_runner(program, arguments, command, RunnerUse::Shows);
 }
 
-TrialLimits shown_trials(const Program& program, Duration budget) {
+TrialLimits shown_trials(const Program& program, Duration budget, const char* interruption) {
     const auto line =
         std::make_shared<ProgressLine>(program.err, program.err_is_terminal, 0, budget);
-    const auto show = [line, budget](const std::string& figures) {
+    const auto show = [line, budget, interruption](const std::string& figures) {
         if (figures.empty()) return line->clear();
-        line->show(fmt::format("searching: {} of at most {}; Ctrl-C keeps the best result", figures,
-                               rounded(budget)));
+        line->show(fmt::format("searching: {} of at most {}; Ctrl-C {}", figures, rounded(budget),
+                               interruption));
     };
     return {.budget = budget, .show = show};
 }

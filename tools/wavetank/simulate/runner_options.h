@@ -28,7 +28,8 @@ Result<int> run_with_runner_and_json(const Program& program, const Arguments& ar
 Result<int> show_with_runner(const Program& program, const Arguments& arguments,
                              const CommandFunction& command);
 
-// The limits of a search whose progress is shown.
-TrialLimits shown_trials(const Program& program, Duration budget = TrialLimits().budget);
+// The limits of a search whose progress is shown, with what Ctrl-C does.
+TrialLimits shown_trials(const Program& program, Duration budget = TrialLimits().budget,
+                         const char* interruption = "keeps the best result");
 
 }  // namespace wavetank
