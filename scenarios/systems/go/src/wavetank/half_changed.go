@@ -21,7 +21,7 @@ func (h *Host) mayBeHalfChanged(hasChanged bool) bool {
 // The server of the last turn, if it has shown a state of which the kit cannot tell whether it is whole. Otherwise 0.
 var unsureServer int
 
-// A broken rule ends the run at once. So only the last state can have caused a wrong failure.
+// A broken rule ends the run at once, so the last state is the likeliest cause of a wrong failure.
 func checksOfLastState() []remark {
 	if unsureServer == 0 {
 		return nil
