@@ -1,4 +1,6 @@
 // `get`, `put` and `list` with links, pipes, devices and folders.
+#include <fstream>
+
 #include "tools/applications/files/chunks/chunk.h"
 #include "tools/applications/files/source.h"
 #include "tools/applications/files/test/files_cluster.h"
@@ -52,7 +54,7 @@ TEST_F(LocalFilesTest, AFileThatChangesWhileItIsReadIsNoticed) {
     write("file", std::string(2 * kChunkBytes, 'a'));
     Source source = Source::open(folder_ + "/file").value();
     const auto chunks = source.scan([&](uint64_t done) {
-        if (done == kChunkBytes) write("file", "shorter");
+        if (done == kChunkBytes) std::ofstream(folder_ + "/file") << "shorter";
     });
     ASSERT_FALSE(chunks.ok());
     EXPECT_THAT(chunks.error().message, testing::HasSubstr("has changed"));
