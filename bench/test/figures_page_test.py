@@ -18,7 +18,7 @@ BENCH = pathlib.Path(__file__).resolve().parent.parent
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(BENCH))
 
-from figures_page import noise, page, parts, results, sections  # noqa: E402
+from figures_page import noise, page, parts, release, results, searches, sections  # noqa: E402
 
 SAMPLE = {"table_title": "Count", "system": "wavetank", "servers": 3, "messages": 100,
           "payload_bytes": 4, "concurrency": 1, "repeat": 1, "acknowledged": 100, "failed": 0,
@@ -283,6 +283,15 @@ class Noise(WithFolder):
         with (mock.patch("sys.argv", ["", "--strict"]), mock.patch("pathlib.Path.exists"),
               mock.patch("sys.stdout"), self.assertRaisesRegex(SystemExit, "2.00 times")):
             script["main"]()
+
+
+class Catches(unittest.TestCase):
+    def test_the_mean_is_geometric_and_a_miss_is_half_a_catch(self):
+        catch = searches.Catch
+        row = release.catches_row("bugs", {
+            "often": ([catch(1, 1), catch(1, 2)], [catch(1, 0.5), catch(1, 0.25)]),
+            "missed": ([catch(0, 3)], [catch(1, 6)])})
+        self.assertEqual(row, ["bugs", "2", "20", "40", "2.00", "1 and 0"])
 
 
 class Command(WithFolder):
