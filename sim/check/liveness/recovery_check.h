@@ -19,6 +19,7 @@
 #include "sim/check/liveness/slow_work.h"
 #include "sim/fault/faults.h"
 #include "sim/observe/checks.h"
+#include "sim/observe/findings.h"
 #include "sim/record/oracles.h"
 #include "sim/record/run_record.h"
 #include "sim/setup/setup.h"
