@@ -220,7 +220,8 @@ PARTS = {
     "costs": Part(costs, ["cluster_load"]),
     "prediction": Part(prediction),
     "simulator": Part(simulator, ["raft_fixture_bench"], ["bench/compare/packages"]),
-    "release": Part(last_release, packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
+    "release": Part(last_release,
+                    packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "upstream": Part(upstream, packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "bugs": Part(bugs, packages=["tools/packages_for_tests"]),
 }

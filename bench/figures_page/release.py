@@ -11,7 +11,7 @@ from .older import ROOT, build, checkout
 from .searches import Catch, Side, Words
 from .sections import Section, ratio_text, section, table
 
-RANGES = 8
+RANGES = 6
 # Each pair is of the last release and of this checkout.
 Catches = Mapping[str, tuple[Sequence[Catch], Sequence[Catch]]]
 
@@ -20,10 +20,10 @@ def catches_row(name: str, catches: Catches) -> list[str]:
     """A bug that a side has missed counts as half a catch, because a rate of zero has no ratio."""
     def mean(side: int) -> float:
         return statistics.geometric_mean(
-            60 * max(sum(each.count for each in pair[side]), 0.5)
+            60 * max(sum(each.is_made for each in pair[side]), 0.5)
             / sum(each.seconds for each in pair[side]) for pair in catches.values())
 
-    missed = [sum(not any(each.count for each in pair[side]) for pair in catches.values())
+    missed = [sum(not any(each.is_made for each in pair[side]) for pair in catches.values())
               for side in (0, 1)]
     return [name, str(len(catches)), *(f"{mean(side):,.0f}" for side in (0, 1)),
             ratio_text([mean(1) / mean(0)]), f"{missed[0]} and {missed[1]}"]

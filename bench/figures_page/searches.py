@@ -38,7 +38,7 @@ class Cost(NamedTuple):
 
 
 class Catch(NamedTuple):
-    count: int
+    is_made: bool
     seconds: float
 
 
@@ -82,7 +82,7 @@ class Side:
         return project / library
 
     def workloads(self) -> dict[str, tuple[Words, int, bool]]:
-        """The words of `run`, the seeds of one repeat, and whether events count instead of seeds."""
+        """The words of `run`, the seeds of a repeat, and whether events count instead of seeds."""
         programs = build(self.tree, "wavetank", "student")
         labs, go = self.tree / "scenarios/systems/mit_labs", self.folder / "go.so"
         self.call(labs / "build.sh", labs / "example", go)
@@ -128,9 +128,9 @@ class Side:
                                  "--stop-on-failure", codes=(0, 1, 2))
                 seconds += cost.seconds
                 if cost.fails:
-                    return Catch(1, seconds)
+                    return Catch(True, seconds)
             first += ROUND_SEEDS
-        return Catch(0, seconds)
+        return Catch(False, seconds)
 
     def growth(self, what: str) -> tuple[float, float]:
         """How many times the time and the memory grow, for ten times the size."""
