@@ -70,8 +70,9 @@ def measure(version: str, commit: str, folder: pathlib.Path, quick: bool,
         "Both programs take turns with the same new seeds. The time is that of whole commands, "
         "with their start and the explanation of the failure. A figure is the geometric mean over "
         f"the bugs. Every third [planted bug](#planted-bugs-caught) is hunted in {RANGES} ranges "
-        "of seeds. Each [former bug](#bugs-of-other-rafts-caught) is hunted once, for at most "
-        f"{searches.SEARCH_SECONDS:.0f} s. A bug that is not caught counts as half a catch.",
+        f"of {searches.RANGE:,} seeds. Each [former bug](#bugs-of-other-rafts-caught) is hunted "
+        f"once, for at most {searches.SEARCH_SECONDS:.0f} s. A bug that is not caught counts as "
+        "half a catch.",
         table(["job", "per second of processor time", f"ratio to {version}"], speeds, 2),
         "The last table shows how the cost of a run without faults grows with ten times the size.",
         table(["size", "times the processor time", "times the memory"], growth, 1)], True)

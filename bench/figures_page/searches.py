@@ -11,7 +11,7 @@ from typing import NamedTuple
 from .older import ROOT, build
 
 FIRST_SEED = 41_000_001  # no other search uses these seeds
-RANGE = 20_000  # seeds; a search for a planted bug ends there
+RANGE = 1000  # seeds; a search for a planted bug ends there, and its time counts
 ROUND_SEEDS = 50  # of the swarm, after each seed of any_raft, as in bench/upstream/hunt
 SEARCH_SECONDS = 30.0  # for a former bug
 Words = Sequence[str | pathlib.Path]
@@ -118,6 +118,8 @@ class Side:
         """That script builds a library for each bug. Its search is given no time."""
         self.call(self.tree / "bench/upstream/hunt", *bugs, "--seconds", "0.001", "--out",
                   self.folder, codes=(0, 1))
+        if missing := [bug for bug in bugs if not (self.folder / f"{bug}.so").exists()]:
+            raise WrongVerdict(f"{missing[0]} was not built; see {self.folder / 'last.txt'}")
 
     def catch_former(self, bug: str) -> Catch:
         seconds, first = 0.0, FIRST_SEED
