@@ -38,6 +38,11 @@ func (added insertions) countLoops(function *ast.BlockStmt) {
 		added[at] += counter + ".Iterate(wavetank" + kind + ");"
 		return counter
 	}
+	countAnew := func(loop ast.Stmt, body *ast.BlockStmt, kind string) {
+		if counter := count(loop, body.Lbrace+1, kind); !labelled[loop] {
+			added[loop.Pos()] += counter + " = wavetankLoop{};"
+		}
+	}
 	ast.Inspect(function, func(node ast.Node) bool {
 		switch node := node.(type) {
 		case *ast.LabeledStmt:
@@ -47,10 +52,12 @@ func (added insertions) countLoops(function *ast.BlockStmt) {
 				count(node, node.Pos(), "LoopMayWait")
 			}
 		case *ast.ForStmt:
-			if !advances(node) {
-				if counter := count(node, node.Body.Lbrace+1, kindOf(node)); !labelled[node] {
-					added[node.For] += counter + " = wavetankLoop{};"
-				}
+			if !advances(node) || asksWhetherToEnd(node.Cond, node.Body) {
+				countAnew(node, node.Body, kindOf(node))
+			}
+		case *ast.RangeStmt:
+			if node.Value == nil && asksWhetherToEnd(nil, node.Body) { // it may range over a number
+				countAnew(node, node.Body, "LoopMayWait")
 			}
 		}
 		_, isFunction := node.(*ast.FuncLit)
@@ -79,26 +86,45 @@ func advances(loop *ast.ForStmt) bool {
 
 var comparesSizes = map[token.Token]bool{token.LSS: true, token.LEQ: true, token.GTR: true, token.GEQ: true}
 
+// Whether a loop with a counter may end before its count is reached, because of what another goroutine does.
+func asksWhetherToEnd(condition ast.Expr, body *ast.BlockStmt) bool {
+	both, hasTwo := condition.(*ast.BinaryExpr)
+	if hasTwo && (both.Op == token.LAND || both.Op == token.LOR) {
+		return contains(condition, maySeeOthers) || contains(body, maySeeOthers)
+	}
+	return contains(body, maySeeOthers) && contains(body, func(node ast.Node) bool {
+		branch, isBranch := node.(*ast.BranchStmt)
+		_, returns := node.(*ast.ReturnStmt)
+		return returns || isBranch && (branch.Tok == token.BREAK || branch.Label != nil)
+	})
+}
+
 // The length of a channel may change, so `len` is not among them.
 var plainFunctions = regexp.MustCompile(`^(cap|min|max|u?int\d*|byte)$`)
 
+// Whether this may see, without a data race, what another goroutine has done.
+func maySeeOthers(node ast.Node) bool {
+	if call, ok := node.(*ast.CallExpr); ok {
+		name, isName := call.Fun.(*ast.Ident)
+		return !isName || !plainFunctions.MatchString(name.Name)
+	}
+	_, selects := node.(*ast.SelectStmt)
+	return selects
+}
+
+func isChoice(node ast.Node) bool {
+	switch node.(type) {
+	case *ast.IfStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt:
+		return true
+	}
+	return false
+}
+
 func kindOf(loop *ast.ForStmt) string {
 	parts := &ast.ForStmt{Cond: loop.Cond, Post: loop.Post, Body: loop.Body}
-	decides := loop.Cond != nil
-	mayWait := contains(parts, func(node ast.Node) bool {
-		switch node := node.(type) {
-		case *ast.IfStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt:
-			decides = true
-		case *ast.CallExpr:
-			name, isName := node.Fun.(*ast.Ident)
-			return !isName || !plainFunctions.MatchString(name.Name)
-		}
-		_, selects := node.(*ast.SelectStmt)
-		return selects
-	})
-	if mayWait {
+	if contains(parts, maySeeOthers) {
 		return "LoopMayWait"
-	} else if decides {
+	} else if loop.Cond != nil || contains(parts, isChoice) {
 		return "LoopCallsNone"
 	}
 	return "LoopDecidesNone"

@@ -27,9 +27,12 @@ const sharedMark = "//wavetank:shared"
 // In any file of the user, it says the same of the package behind it, and of those below that.
 const sharesMark = "//wavetank:shares "
 
-// Loggers, metrics, codecs and the extensions of Go's library. Their globals are caches and registries.
+// Well-known loggers, metrics and codecs, and the extensions of Go's library. Their globals are caches and counters.
 var harmlessPackages = regexp.MustCompile(`(?i)(^|/)(golang\.org/x|google\.golang\.org|go\.opentelemetry\.io|prometheus|` +
-	`zap|logrus|zerolog|(go-)?(hc|g|k)log|[\w-]*(metrics|protobuf|msgpack|json|yaml|codec)[\w.-]*)(/|$)`)
+	`zap|logrus|zerolog|(go-)?(hc|g|k)log|go-metrics|protobuf|(go-)?msgpack|ugorji|json-iterator|yaml(\.v\d)?)(/|$)`)
+
+// The exceptions. In these tables of gRPC, the entry of one server would silently replace that of another.
+var statefulPackages = regexp.MustCompile(`raft|/grpc/(resolver|balancer|encoding)$`)
 
 var generatedMark = regexp.MustCompile(`^// Code generated .* DO NOT EDIT\.$`)
 
@@ -74,7 +77,7 @@ func watchedPackages(kit string, options []string) (watched []*goPackage) {
 		}
 		p.isOwn = !strings.Contains(p.Dir, "/vendor/") && !strings.HasPrefix(p.Dir, "/usr/share/gocode/") &&
 			!strings.HasPrefix(p.Dir, moduleCache)
-		if p.isOwn || !harmlessPackages.MatchString(p.ImportPath) || strings.Contains(p.ImportPath, "raft") {
+		if p.isOwn || !harmlessPackages.MatchString(p.ImportPath) || statefulPackages.MatchString(p.ImportPath) {
 			watched = append(watched, p)
 		}
 	}

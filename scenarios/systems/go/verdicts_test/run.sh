@@ -32,7 +32,7 @@ step { at: "290ms" expect { metric: TERM min: 2 } }
 END
 gives() { HABIT=$1 ends "$2" run calm.textproto --system ./mine.so --seed 1 --check-determinism; }
 
-for habit in atomic select goto yield foreign_loop goroutines mutexes; do
+for habit in atomic select goto yield bounded bounded_with_break foreign_loop goroutines mutexes; do
     gives $habit 0
     BUG=yes gives $habit 1 && says 'election safety'
 done
@@ -45,6 +45,7 @@ BUG=yes gives computes 2 && says 'main.go:[0-9]+'
 BUG=yes gives counts 1 && says 'election safety'
 gives nobody 2 && says 'no single mutex or goroutine'
 
+gives registers 2 && says 'registers a name in a global table'
 BUG=yes gives foreign_cache 1 && says 'election safety'
 gives foreign_state 0
 BUG=yes gives foreign_state 2 && says 'servers .table.go.' && says 'wavetank:shares'

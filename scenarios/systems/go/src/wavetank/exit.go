@@ -42,6 +42,7 @@ func (h *Host) stopIfItMay(reason string, isOnPurpose bool) {
 		h.traceLines([]byte(reason))
 		h.Stop()
 	}
+	doubtTakenName(reason)
 	watchGlobals()
 }
 

@@ -108,6 +108,19 @@ func (g *global) holdsState() bool {
 	return g.isState
 }
 
+// How Prometheus, go-metrics, expvar, flag and database/sql refuse a name that their global table already has.
+var takenName = regexp.MustCompile(`duplicate metric|previously registered descriptor|Reuse of exported var name|` +
+	`flag redefined|Register called twice`)
+
+// `reason` is why a server ends its process.
+func doubtTakenName(reason string) {
+	if takenName.MatchString(reason) && !SharesGlobals && !hasRemark(separateGlobals) {
+		Doubt(Check{separateGlobals, "a server registers a name in a global table, which the servers share here. Register " +
+			"it only once, or in a table of that server. For Prometheus, begin Start with " +
+			"prometheus.DefaultRegisterer = prometheus.NewRegistry()"})
+	}
+}
+
 // A global mutex does harm only if one server waits for another one.
 func (h *Host) doubtSharedLock(lock *sync.Mutex, isShared bool) {
 	for i := 0; i < len(claims) && !SharesGlobals; i++ {

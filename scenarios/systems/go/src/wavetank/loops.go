@@ -101,6 +101,6 @@ func doubtComputingLoop() {
 	if computing.goroutine != 0 {
 		computing.goroutine, pollingLoops[computing.place] = 0, false
 		Doubt(Check{"long computations", "the loop in " + Places(computing.stack[:]) + " was taken for one that waits, " +
-			"and made to sleep. If it only computes, write it with range or with a counter; if it waits, let it sleep"})
+			"and made to sleep. If it only computes, let only a counter end it; if it waits, let it sleep"})
 	}
 }
