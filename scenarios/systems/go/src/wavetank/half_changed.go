@@ -124,7 +124,7 @@ func (h *Host) showWholeState(lock *sync.Mutex) {
 		h.wait() // a timer may have woken it in the turn of another server
 	}
 	if kept := h.kept[lock]; kept != nil {
-		kept.guardsState = kept.guardsState || h.syncedAt == turnTime
+		kept.guardsState = kept.guardsState || h.syncedAt[0] == turnTime
 		kept.isHarmless, kept.since = kept.isHarmless || !kept.guardsState, 0
 		kept.noteGuess()
 	}

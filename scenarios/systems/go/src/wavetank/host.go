@@ -149,8 +149,8 @@ type Host struct {
 	machine       machine
 
 	kept        map[*sync.Mutex]*keptMutex
-	syncedAt    int64 // when the last sync ended
-	hiddenUntil int64 // it needs a turn then, so that its state shows again
+	syncedAt    [syncsOfWaitMax + 1]int64 // when the last syncs ended, the newest first
+	hiddenUntil int64                     // it needs a turn then, so that its state shows again
 	holdUps     holdUps
 	owners      owners
 }
@@ -249,7 +249,8 @@ func (h *Host) awaitSync(token uint64) bool {
 	succeeded := awaitKit(done)
 	h.lockedSyncs -= locked
 	h.wait()
-	h.syncedAt = turnTime
+	copy(h.syncedAt[1:], h.syncedAt[:])
+	h.syncedAt[0] = turnTime
 	return succeeded
 }
 

@@ -71,6 +71,7 @@ const (
 	changesOfOwner = 4 // in a row. Before a server has made so many, all but its first one are enough
 	waitsOfJobMax  = 8 // a goroutine that waits more often at one depth is in another loop
 	releasedKept   = 64
+	syncsOfWaitMax = 16 // a goroutine that has waited during more syncs does not wait for them
 )
 
 func (h *Host) switchOwners() {
@@ -128,6 +129,7 @@ func noteWait(cases, depth int) {
 	r.awayDepth = 0
 	if r.unseenJobs++; r.unseenJobs > 1 && mayAwaitTurn() {
 		h.awaitLook(true)
+		r.cases = cases // that was a wait of the kit, and its own begins only now
 	}
 }
 
@@ -321,13 +323,13 @@ func (h *Host) stillHides(owner *ownership) bool {
 	return h.waitsFor(owner.hidesSince, int64(1+owner.row())*scaled(h.ElectionTimeoutMin))
 }
 
-// Whether a sync is under way, or has ended less than this time ago, or `since` is that recent.
+// Whether a sync is under way, or `since` is less than this time ago, or the end of one of the first syncs after it.
 func (h *Host) waitsFor(since, patience int64) bool {
 	if len(h.syncs) > 0 {
 		return true
 	}
-	if h.syncedAt > since {
-		since = h.syncedAt
+	if h.syncedAt[0] > since && h.syncedAt[syncsOfWaitMax] <= since {
+		since = h.syncedAt[0]
 	}
 	if turnTime >= since+patience {
 		return false
