@@ -332,13 +332,7 @@ void Simulation::Impl::heal() {
 }
 
 void Simulation::Impl::end_recovery(std::optional<RecoveryCheck::Stall> stall) {
-    if (stall && stall->is_slow)
-        return cut_short("the recovery still waits for slow links or disks: " + stall->what);
-    if (stall && stall->is_in_loop) {
-        return cut_short(
-            "a retry loop has ended the run early; without a change, it would fail with: " +
-            stall->what);
-    }
+    if (stall && !stall->doubt.empty()) return cut_short(std::string(stall->doubt) + stall->what);
     recovery_judged_ = true;
     has_stalled_ = stall.has_value();
     if (stall) fail_liveness(*std::move(stall));

@@ -43,7 +43,11 @@ class Questions {
     // True if there is a leader, the configuration is not joint, all members run, and all have
     // committed and applied the whole log of the leader. Servers outside the configuration are not
     // required to catch up.
-    bool all_caught_up() const;
+    bool all_caught_up() const { return all_caught_up(&Node::facts); }
+    // True if only a state that may be half changed keeps them from looking so.
+    bool hides_catching_up() const {
+        return !all_caught_up() && all_caught_up(&Node::latest_facts);
+    }
     // The running members that do not know all that is committed.
     std::vector<ServerId> behind() const;
     // The number of members that may not vote because their disk was lost and they have not caught
@@ -66,6 +70,7 @@ class Questions {
     bool change_half_done() const;
 
  private:
+    bool all_caught_up(ServerFacts (Node::*facts_of)() const) const;
     uint64_t now_of(Metric metric) const;
     uint64_t of_the_leader(Metric metric) const;
     uint64_t of_running_servers(Metric metric) const;

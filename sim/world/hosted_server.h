@@ -69,6 +69,8 @@ class HostedServer {
     // True if it stops although its disk is sound. It is then started again at once.
     virtual bool stops_on_purpose() const { return false; }
     virtual ServerFacts facts() const = 0;
+    // The same, but also if a change may be half done. No rule is judged by them.
+    virtual ServerFacts latest_facts() const { return facts(); }
     // Of the last entry of its log; zero if that is not known.
     virtual Term last_term() const { return {}; }
     // Whom it takes for the leader; zero also if it does not show that.

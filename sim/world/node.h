@@ -63,6 +63,7 @@ class Node {
     bool serves() const { return working() && machine_use() != MachineUse::None; }
     // Facts that every Raft implementation can provide. Requires running().
     ServerFacts facts() const { return server_->facts(); }
+    ServerFacts latest_facts() const { return server_->latest_facts(); }
     Term last_term() const { return server_->last_term(); }
     ServerId known_leader() const { return server_->known_leader(); }
     bool is_new_leader() const { return server_->is_new_leader(); }

@@ -12,6 +12,13 @@
 
 namespace wavetank {
 
+constexpr std::string_view kStillSlow = "the recovery still waits for slow links or disks: ";
+constexpr std::string_view kEndedByLoop =
+    "a retry loop has ended the run early; without a change, it would fail with: ";
+constexpr std::string_view kHidesCatchingUp =
+    "the members seem to have caught up, but one still marks its state as half changed. In Go, "
+    "copy the state and the log in the method Watch (docs/go.md). By the last whole states, ";
+
 void RecoveryCheck::begin() {
     began_ = world_.now();
     clients_.run(false);
@@ -70,7 +77,7 @@ void RecoveryCheck::poll() {
     if (has_failed()) return parts_.on_end(failure());
     if (loops_.outgrows_delay() && !loops_.words().empty()) {
         Stall found = with_what_repeats(stall());
-        found.is_in_loop = !is_known(stall());
+        if (!is_known(stall())) found.doubt = kEndedByLoop;
         return parts_.on_end(std::move(found));
     }
     has_excused_ |= world_.now() >= std::max(entered_, repaired_) + phase_time_;
@@ -80,7 +87,7 @@ void RecoveryCheck::poll() {
                                   setup_.liveness.stuck_after.value_or(Duration()) * 4);
     if (has_excused_ && !is_hard_ && world_.now() > began_ + cap) {
         Stall found = stall();
-        found.is_slow = true;
+        found.doubt = kStillSlow;
         return parts_.on_end(std::move(found));
     }
     // With long timeouts, most events would be polls.
@@ -100,10 +107,15 @@ bool RecoveryCheck::has_failed() {
 
 RecoveryCheck::Stall RecoveryCheck::failure() const {
     Stall found = with_what_repeats(stall());
-    found.is_slow =
-        !is_hard_ && !is_known(stall()) && may_hide_transfer(setup_, world_, clients_.history());
-    if (found.is_slow)
+    const bool awaits_members =
+        phase_ == Phase::CatchUp || phase_ == Phase::Resend || phase_ == Phase::Rest;
+    if (awaits_members && can_.shows_state && clients_.quiet() && questions_.hides_catching_up()) {
+        found.doubt = kHidesCatchingUp;
+    } else if (!is_hard_ && !is_known(stall()) &&
+               may_hide_transfer(setup_, world_, clients_.history())) {
+        found.doubt = kStillSlow;
         found.what += "; a large snapshot may be arriving; write liveness { stuck_after: \"10m\" }";
+    }
     return found;
 }
 
@@ -302,7 +314,7 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
         subject.add(clients_.probe());
         return {"no client is served within " + to_string(phase_time_) +
                     ", although a majority works and is connected",
-                std::move(subject), false, kServiceRule};
+                std::move(subject), kServiceRule};
     }
     if (phase_ == Phase::Leader) {
         what = fmt::format("no leader {} after the faults stopped", to_string(owed.leader_within));

@@ -35,9 +35,8 @@ class RecoveryCheck {
     struct Stall {
         std::string what;
         Subject subject;
-        bool is_slow = false;  // it still waits for data, so it may not be stuck
         std::string_view rule = kLivenessRule;
-        bool is_in_loop = false;  // see RetryLoops::outgrows_delay; its deadline has not come
+        std::string_view doubt = {};  // if not empty, it is no failure, and `what` continues this
     };
     // All must outlive this object.
     struct Parts {

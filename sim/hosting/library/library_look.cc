@@ -190,15 +190,15 @@ void LibraryServer::look_at_members() {
     world_.on_library_members();
 }
 
-ServerFacts LibraryServer::facts() const {
-    return {.role = role_of(seen_),
-            .term = Term(seen_.term),
-            .commit = LogIndex(seen_.commit),
-            .applied = std::max(applied_, LogIndex(seen_.applied)),
-            .base = LogIndex(seen_.first == 0 ? 0 : seen_.first - 1),
-            .last = LogIndex(seen_.last),
+ServerFacts LibraryServer::facts_of(const wt_state& state) const {
+    return {.role = role_of(state),
+            .term = Term(state.term),
+            .commit = LogIndex(state.commit),
+            .applied = std::max(applied_, LogIndex(state.applied)),
+            .base = LogIndex(state.first == 0 ? 0 : state.first - 1),
+            .last = LogIndex(state.last),
             .members = members_,
-            .members_index = LogIndex(seen_.voters_index)};
+            .members_index = LogIndex(state.voters_index)};
 }
 
 }  // namespace wavetank

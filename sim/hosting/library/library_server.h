@@ -65,7 +65,8 @@ class LibraryServer final : public HostedServer {
     const char* must_stop() override;
     bool stops_on_purpose() const override { return ends_on_purpose_; }
     // As they were when the server had last finished its work.
-    ServerFacts facts() const override;
+    ServerFacts facts() const override { return facts_of(seen_); }
+    ServerFacts latest_facts() const override { return facts_of(latest_); }
     Term last_term() const override { return last_term_; }
     uint64_t machine_digest() const override { return state_->digest(); }
     MachineUse machine_use() const override {
@@ -145,6 +146,7 @@ class LibraryServer final : public HostedServer {
     // library_look.cc
     void look();
     void hide();
+    ServerFacts facts_of(const wt_state& state) const;
     void look_at_log();
     void show(const wt_state& before, bool is_behind);
     void look_at_members();

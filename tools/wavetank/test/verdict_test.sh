@@ -153,12 +153,14 @@ habits() {
     single silent '' WT_NO_CAS
     single roles "$role" 0
     single behind "$role if (state->role) state->last = state->commit = state->applied = 1;" 0
+    single hiding "$role state->last = state->commit = state->applied = 1; if (!state->role) state->role = WT_HALF_CHANGED;" 0
     gives 0 silent 'duration: "1s"'
     gives 2 silent 'duration: "1s" clients { mix { put: 1 cas: 1 } }' && says 'does not support cas'
     gives 64 silent 'step { when { leader_is: 1 } }' && says 'show their state'
     gives 0 roles 'duration: "1s" step { when { leader_exists: true } pause { target { leader: true } resume_after: "9ms" } }'
     gives 64 roles 'step { when { committed: 1 } }' && says 'show their indexes'
     gives 1 behind 'duration: "1s"' && says 'did not become equal'
+    gives 2 hiding 'duration: "1s"' && says 'seem to have caught up'
     # Only the recovery reads what this store has forgotten.
     gives 1 roles 'duration: "1s" step { at: "500ms" stop_clients {} } step { after: "99ms" crash { target { all: true } } }' &&
         says linearizability
