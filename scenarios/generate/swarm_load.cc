@@ -243,9 +243,10 @@ void draw_interrupted_snapshots(Draws& draws, Setup* setup) {
     setup->workload.readers = 3;
     NemesisSetup nemesis;
     nemesis.interval = exponential(milliseconds(draws.dense() ? 180 : 700));
-    nemesis.duration = uniform(milliseconds(600), milliseconds(draws.dense() ? 900 : 1500));
+    nemesis.duration = uniform(milliseconds(570), milliseconds(draws.dense() ? 680 : 1500));
     setup->duration = std::max(setup->duration, seconds(3));
-    nemesis.pause = nemesis.one_way = 4;
+    nemesis.pause = 7;
+    nemesis.one_way = 4;
     // After short faults, whole snapshots arrive often, so that an error of reading meets one.
     if (draws.happens("snapshots.interrupted.short", 12)) {
         options.snapshot_piece_bytes = 8192;

@@ -11,7 +11,7 @@ std::span<const SwarmProfile> swarm_profiles() {
     using enum StorageKind;
     using enum SwarmTarget;
     static const SwarmProfile kProfiles[] = {
-        {"mixed faults", 259, 236, 8, draw_nemesis},
+        {"mixed faults", 246, 236, 8, draw_nemesis},
         {"changes behind entries",
          12,
          0,
@@ -21,14 +21,14 @@ std::span<const SwarmProfile> swarm_profiles() {
          Memory,
          KeyValue},
         {"overload", 5, 0, 0, draw_overload, {2, 3, 3}, Memory, KeyValue},
-        {"large messages", 11, 0, 0, draw_large_messages, {2, 3, 3, 3}, Memory, KeyValue},
+        {"large messages", 14, 0, 0, draw_large_messages, {2, 3, 3, 3}, Memory, KeyValue},
         {"trickling leader", 3, 0, 0, draw_trickling_leader, {3, 3, 5}, Memory, KeyValue},
         {"lasting fault", 12, 20, 0, draw_lasting_fault, {3, 3, 5}, Memory},
         {"one operation", 179, 185, 8, draw_focus, {2, 3, 3, 3, 3, 3, 3, 4, 5}, Memory},
         {"slow disks", 8, 0, 0, draw_slow_disks, {1, 3, 3, 5, 5}, Memory, KeyValue},
         {"large transactions", 3, 0, 0, draw_large_transactions, {3}, Sqlite, KeyValue},
         {"lagging disk", 145, 140, 20, draw_lagging_disk, {3, 4, 5, 5, 5, 5}, Memory},
-        {"interrupted snapshots", 115, 120, 0, draw_interrupted_snapshots, {3, 3, 3, 4}, Memory},
+        {"interrupted snapshots", 125, 120, 0, draw_interrupted_snapshots, {3, 3, 3, 4}, Memory},
         {"changes behind a disk", 50, 45, 20, draw_changes_behind_disk, {3, 3, 4, 5}, Memory},
         {"slow elections", 0, 45, 0, draw_slow_elections, {}, Memory},
         {"operator", 53, 50, 0, draw_operator, {}, {}, Application},
