@@ -1,7 +1,7 @@
 # Wavetank: a deterministic simulation testbed for Raft. Each folder is a layer; the DEPS of its
 # target are the whole list of what it may include (tools/tidy compares).
 cmake_minimum_required(VERSION 3.25)
-project(wavetank VERSION 0.7.0 LANGUAGES C CXX)
+project(wavetank VERSION 0.8.0 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/tools/cmake)
 include(options)
