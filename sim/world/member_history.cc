@@ -14,6 +14,7 @@ constexpr Duration kWaitMax = seconds(1);
 }  // namespace
 
 bool MemberHistory::on_step(ServerId server, const ServerFacts& facts, Instant now) {
+    if (!has_had_order_) founded_at_ = std::max(founded_at_, facts.members_index);
     std::deque<Configuration>& possible = shown_[server].possible;
     const bool changes = possible.empty() || possible.back() != facts.members;
     if (changes && !facts.members.voters().empty()) possible.push_back(facts.members);
@@ -57,7 +58,7 @@ std::vector<Configuration> MemberHistory::possible_for(ServerId server) const {
 
 void MemberHistory::on_order(uint64_t request, Change change, Term term, Instant now) {
     open_.emplace(request, Open{.change = change, .term = term, .since = now});
-    has_changed_ = true;
+    has_changed_ = has_had_order_ = true;
     if (!change.adds && !change.makes_learner) ordered_out_.insert(change.who);
 }
 

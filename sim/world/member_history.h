@@ -54,6 +54,8 @@ class MemberHistory {
     std::vector<std::vector<ServerId>> halves_of(const std::vector<ServerId>& voters) const;
     // Those of `voters` that no open change removes.
     std::vector<ServerId> staying(std::vector<ServerId> voters) const;
+    // Many libraries write their first members into the log, which is no change.
+    bool is_founding(LogIndex members_index) const { return members_index <= founded_at_; }
     bool was_ordered_out(ServerId server) const { return ordered_out_.contains(server); }
 
  private:
@@ -77,6 +79,8 @@ class MemberHistory {
     std::map<ServerId, Shown> shown_;
     std::map<uint64_t, Open> open_;  // by request
     std::set<ServerId> ordered_out_;
+    LogIndex founded_at_;  // the newest configuration before the first request
+    bool has_had_order_ = false;
     bool has_changed_ = false;  // open_, since the last step
 };
 

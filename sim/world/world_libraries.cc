@@ -84,7 +84,8 @@ void World::on_library_step(const LibraryStep& step) {
     if (member_history_.on_step(step.server, facts, now_)) ++condition_version_;
     const LogIndex known = committed_.index;
     note_configuration(facts);
-    if (committed_.index != known) ++counts_.changes_done;
+    if (committed_.index != known && !member_history_.is_founding(committed_.index))
+        ++counts_.changes_done;
     if (observer_ != nullptr) observer_->on_library_step(step);
 }
 

@@ -160,6 +160,16 @@ TEST_F(LibraryMembersTest, OpenOrdersNeverRemoveAllVoters) {
                 HasSubstr("it would leave no voter"));
 }
 
+TEST_F(LibraryMembersTest, TheFirstMembersInTheLogAreNoChange) {
+    begin(2);
+    show(1, 0b1, 1);
+    show(1, 0b11, 2);
+    EXPECT_EQ(world_->counts().changes_done, 0U);
+    ASSERT_TRUE(ask_for({1}));
+    show(1, 0b1, 5);
+    EXPECT_EQ(world_->counts().changes_done, 1U);
+}
+
 TEST_F(LibraryMembersTest, AnAnsweredOrderCountsUntilAWholeStateIsShown) {
     begin(2);
     library_.order = [](void* server, uint64_t request, int order, uint32_t) {
