@@ -346,14 +346,17 @@ def upstream_bugs(hunt: Any, first_try: Any, control_seeds: int, adapter_lines: 
                 f"{bug['cpu_seconds']:.1f}" if failure else ""]
 
     return section([
-        f"{share(first_try)} former bugs of etcd, hashicorp/raft and libraft were caught at the "
-        f"first try, each within {first_try['seconds']:g} s of processor time. A model chose them "
-        "without knowledge of the checks. A separate trial on three other libraries caught 16 of "
-        "22. It was made once, on version 0.6.0, and its thorough adapters were model-written with "
-        "the bugs known. Plain adapters found fewer.",
-        "These two counts are the best guide for your own Raft, although the samples are small. "
-        "The three other libraries are in C, C++ and Rust. Their adapters and edits are not in the "
-        "repository, so no command repeats that count.",
+        "11 of 17 former bugs of six public Rafts were caught with plain adapters, each within "
+        "60 s of processor time. A model wrote each adapter before it knew of any bug.",
+        "This count is the best guide for your own Raft, although the sample is small. The "
+        "libraries are RedisLabs/raft (2 of 3), cornerstone (1 of 3), miniraft-cpp (3 of 3), "
+        "sile/noraft (1 of 2), jmsadair/raft (3 of 3) and santhosh-tekuri/raft (1 of 3), in C, "
+        "C++, Rust and Go. The model took the bugs from their histories, and put them back. The "
+        "trial was made once, on commit 4fa08b54. Its adapters and edits are not in the "
+        "repository, so no command repeats it.",
+        f"With thorough adapters, {share(first_try)} former bugs of etcd, hashicorp/raft and "
+        f"libraft were caught at the first try, each within {first_try['seconds']:g} s of "
+        "processor time. A model chose them without knowledge of the checks.",
         "Each bug of the table was once fixed by the library's authors. A model-written edit in "
         "`bench/upstream` puts it back into a repaired copy of Debian's source. That copy runs "
         "with its [thorough adapter](own-raft.md#an-adapter-that-hides-nothing), in the swarm and "

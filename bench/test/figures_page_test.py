@@ -171,8 +171,8 @@ class OtherSections(WithFolder):
         hunt = {"seconds": 60, "bugs": [bug("known", True)] * 3 + [bug("blind", True)] * 2}
         first_try = {"seconds": 120, "bugs": [bug("blind", True), bug("blind", None)]}
         text = sections.upstream_bugs(hunt, first_try, 0, [604, 1221], "").text
-        self.assertRegex(" ".join(text.split()),
-                         "^1 of 2 .* 120 s.* 600 to 1,200 lines.* 3 of 3 .* 60 s.* 2 of 2 ")
+        self.assertRegex(" ".join(text.split()), "plain adapters.* 1 of 2 .* 120 s.* 600 to 1,200 "
+                         "lines.* 3 of 3 .* 60 s.* 2 of 2 ")
 
     def hunt(self, runs, control_passes=True, runs_max=200):
         mutants = [{"id": f"B{i}", "hard": i == 1, "by_swarm": True, "runs": each,
