@@ -16,6 +16,7 @@ namespace wavetank {
 namespace {
 
 constexpr uint64_t kSeeds = 3000;
+constexpr uint64_t kMany = 4 * kSeeds;  // for the shares of rare things
 
 // Counts in how many of kSeeds seeds something is true.
 class Shares {
@@ -33,9 +34,9 @@ class Shares {
 };
 
 // The profiles that aim have fixed kinds of faults.
-std::vector<uint64_t> seeds_that_do_not_aim() {
+std::vector<uint64_t> seeds_that_do_not_aim(uint64_t count = kSeeds) {
     std::vector<uint64_t> seeds;
-    for (uint64_t seed = 0; seeds.size() < kSeeds; ++seed) {
+    for (uint64_t seed = 0; seeds.size() < count; ++seed) {
         Draws draws(seed);
         const char* name = draw_profile(draws, SwarmTarget::KeyValue).name;
         if (std::ranges::count(aiming_profiles(), name, &SwarmProfile::name) == 0)
@@ -86,16 +87,16 @@ TEST(Swarm, OnlyWavetanksOwnRaftGetsShorterFaults) {
 TEST(Swarm, EachSeedHasOneProfileByItsWeight) {
     std::map<std::string, uint64_t> seeds;
     std::map<Duration, uint64_t> timeouts;
-    for (uint64_t seed = 0; seed < kSeeds; ++seed) {
+    for (uint64_t seed = 0; seed < kMany; ++seed) {
         const wavetank::Setup setup = draw_swarm(seed);
         ++seeds[setup.story.substr(setup.story.find("Profile: "))];
-        ASSERT_LT(++timeouts[setup.options.election_timeout_min], kSeeds / 10);
+        ASSERT_LT(++timeouts[setup.options.election_timeout_min], kMany / 10);
     }
     uint64_t sum = 0;
     for (const SwarmProfile& profile : swarm_profiles()) {
-        const uint64_t drawn = seeds[std::string("Profile: ") + profile.name + "."] * 1000 / kSeeds;
-        EXPECT_GE(drawn * 2, profile.weight) << profile.name;
-        EXPECT_LE(drawn, profile.weight * 2) << profile.name;
+        const uint64_t drawn = seeds[std::string("Profile: ") + profile.name + "."] * 1000;
+        EXPECT_GE(drawn * 2, profile.weight * kMany) << profile.name;
+        EXPECT_LE(drawn, profile.weight * 2 * kMany) << profile.name;
         sum += profile.weight;
     }
     EXPECT_EQ(sum, 1000U);
@@ -165,12 +166,13 @@ TEST(Swarm, WaitsForASnapshotFullOfRequestIds) {
     EXPECT_GT(record.ended, Instant{} + setup.duration + recovery_limits(setup).caught_up_within);
 }
 
-// In this seed, the first leader waits for a lease, and answers nobody for 1.7 s.
 TEST(Swarm, AnOverloadWaitsForAPeriodOfService) {
-    const wavetank::Setup setup = draw_swarm(656'365'382);
-    ASSERT_TRUE(setup.liveness.throughput_period);
-    ASSERT_GT(setup.options.lease_duration, Duration{});
-    EXPECT_EQ(run_simulation(setup, 656'365'382).verdict(), Verdict::Pass);
+    uint64_t seed = 0;
+    while (!draw_swarm(seed).liveness.throughput_period) ASSERT_LT(++seed, kSeeds);
+    wavetank::Setup setup = draw_swarm(seed);
+    setup.options.election_timeout_min = milliseconds(1700);  // so the first answer is late
+    setup.options.election_timeout_max = milliseconds(1900);
+    EXPECT_EQ(run_simulation(setup, seed).verdict(), Verdict::Pass);
 }
 
 TEST(Swarm, OptionsAndMembersAreValid) {
@@ -294,7 +296,7 @@ TEST(Swarm, FewSeedsHaveSqliteAndOnlyTheirDisksAreDamaged) {
     uint64_t sqlite = 0;
     uint64_t log_files = 0;
     std::map<std::string, uint64_t> with;
-    for (const uint64_t seed : seeds_that_do_not_aim()) {
+    for (const uint64_t seed : seeds_that_do_not_aim(kMany)) {
         const wavetank::Setup setup = draw_swarm(seed);
         const NemesisSetup nemesis = setup.nemesis.value_or(NemesisSetup{});
         const bool has_sqlite = setup.disk.storage != StorageKind::Memory;
@@ -315,10 +317,10 @@ TEST(Swarm, FewSeedsHaveSqliteAndOnlyTheirDisksAreDamaged) {
             << seed;
         EXPECT_FALSE(setup.beyond_limit) << seed;
     }
-    EXPECT_GE(log_files, kSeeds / 10) << "real servers have them by default";
-    EXPECT_LT(log_files, kSeeds / 7);
-    EXPECT_GT(sqlite - log_files, kSeeds / 100);
-    EXPECT_LT(sqlite - log_files, kSeeds / 30);
+    EXPECT_GE(log_files, kMany / 10) << "real servers have them by default";
+    EXPECT_LT(log_files, kMany / 7);
+    EXPECT_GT(sqlite - log_files, kMany / 100);
+    EXPECT_LT(sqlite - log_files, kMany / 30);
     for (const auto& [name, count] : with) EXPECT_GT(count, sqlite / 8) << name;
 }
 

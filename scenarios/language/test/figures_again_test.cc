@@ -96,7 +96,8 @@ TEST(FiguresAgain, AgreeWithRunAndMeasure) {
         SCOPED_TRACE(seed);
         wavetank::Setup setup = draw_swarm(seed);
         if (setup.beyond_limit || !setup.liveness.owed) continue;  // operations may stay open
-        setup.workload.watches = {};  // the history does not tell their waits from reads
+        if (setup.workload.rate > 0) continue;  // the history does not tell when they were due
+        setup.workload.watches = {};            // the history does not tell their waits from reads
         // Nor does it tell when a step stops the clients, which ends an outage.
         std::erase_if(setup.timeline, [](const Step& step) {
             return step.action && std::holds_alternative<RunClients>(*step.action);

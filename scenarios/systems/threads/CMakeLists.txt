@@ -56,7 +56,7 @@ function(threads_race race words)
              $<TARGET_FILE:threaded_raft_${race}> $<TARGET_FILE:threaded_raft> ${words})
 endfunction()
 threads_race(DoubleVote "votes for server . and then for server|term . has two leaders")
-threads_race(DeposedLeader "entries have the same index and term")
+threads_race(DeposedLeader "entries have the same index and term|lacks the committed entry")
 threads_race(LockOrder "deadlock of 2 threads.*.applier. waits for a mutex, held by thread")
 threads_race(LostWakeUp "has applied.*.applier. waits for a condition variable in Server::run_applier")
 

@@ -84,6 +84,7 @@ func (s *server) store() {
 			length *= 100 // several election timeouts
 		}
 		time.Sleep(length)
+		s.host.Log("awake") // Wavetank looks at a server when it has used its host
 		return
 	}
 	if os.Getenv("WRITER") == "locks" {
