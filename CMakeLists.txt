@@ -1,6 +1,6 @@
 # Wavetank: a deterministic simulation testbed for Raft. Each folder is a layer; the DEPS of its
 # target are the whole list of what it may include (tools/tidy compares).
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(wavetank VERSION 0.8.0 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/tools/cmake)

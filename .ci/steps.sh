@@ -38,6 +38,7 @@ step_packages() {
 
 lint() {
     install_packages
+    need_toolchain g++ cmake
     cmake --preset release --log-level=WARNING
     tools/lint --new "$@" --jobs "$(jobs_number)"
 }

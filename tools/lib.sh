@@ -3,6 +3,10 @@
 # pipefail`.
 # shellcheck shell=bash
 
+# The place of the compiler, CMake and Node.js, on a machine whose own ones are too old.
+export PATH=$PWD/build/toolchain/bin:$PATH
+need_toolchain() { tools/dependencies/toolchain build/toolchain "$@"; }
+
 # Prints a line that is easy to see between the output of other tools.
 say() { printf '== %s\n' "$*" >&2; }
 
@@ -84,6 +88,7 @@ jobs_number() { printf '%s\n' "${WAVETANK_JOBS:-$(nproc)}"; }
 build() {
     local preset=$1 output
     shift
+    need_toolchain g++ cmake || exit
     say "configure $preset"
     output=$(cmake --preset "$preset" 2>&1) || {
         echo "$output" >&2

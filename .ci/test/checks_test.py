@@ -359,7 +359,7 @@ class Fuzzers(InFolder):
                 if (calls == 500 && getenv("FINDING")) abort();
                 return 0;
             }""")
-        self.start(0, "clang", "-fsanitize=fuzzer", "fuzzer.c", "-o", "fuzzer")
+        self.start(0, "clang-22", "-fsanitize=fuzzer", "fuzzer.c", "-o", "fuzzer")
         run, fuzzer = HOME / "tools/cmake/run_fuzzer", ("./fuzzer", "corpus")
         self.start(0, run, "3", *fuzzer, SLOW_CORPUS="1")
         self.assertIn("tried 0 new inputs", self.start(1, run, "200", *fuzzer, "-runs=0"))
@@ -392,7 +392,7 @@ class ChoiceOfTests(InFolder):
             output = self.start(0, "tools/test", *options)
             self.assertEqual(set(re.findall(r"Start \d+: (.*)", output)), names)
             self.assertNotIn("NOT RUN  etcd", output)
-            for needed_by_long_tests in ("npm\n", "clang-tidy\n", "build release\n"):
+            for needed_by_long_tests in ("npm\n", "clang-tidy-22\n", "build release\n"):
                 self.assertEqual(needed_by_long_tests in output, bool(options))
             self.assertEqual("1 long tests; to add them: tools/test --all" in output, not options)
             self.start(8, "tools/test", *options, FAILING=min(names))

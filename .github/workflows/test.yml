@@ -11,8 +11,8 @@ jobs:
   test:
     runs-on: ubuntu-latest
     container:
-      image: debian:12
-      options: --init # the tests kill servers, and something must reap them
+      image: mambaorg/micromamba:debian12
+      options: --user root --init # the tests kill servers, and something must reap them
     timeout-minutes: 150
     env:
       CCACHE_DIR: /tmp/ccache

@@ -55,7 +55,7 @@ std::optional<uint64_t> product(std::string_view number, uint64_t unit) {
     const std::string_view whole = number.substr(0, number.find('.'));
     const std::string_view decimals = number.substr(std::min(whole.size() + 1, number.size()));
     if (whole.empty() && decimals.empty()) return std::nullopt;
-    if (decimals.size() > kDecimalsMax || decimals.find('.') != std::string_view::npos) {
+    if (decimals.size() > kDecimalsMax || decimals.contains('.')) {
         return std::nullopt;
     }
     const auto value_of = [](std::string_view digits) {

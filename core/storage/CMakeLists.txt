@@ -5,7 +5,7 @@ wavetank_layer(NAME core/storage
             wal_audit.cc conversion/version_1.cc conversion/version_1_rows.cc files/system_directory.cc
             files/lost_files.cc sqlite/gathering_vfs.cc sqlite/sqlite.cc
     DEPS core/base core/process core/quorum core/raft
-    LIBS fmt::fmt SQLite::SQLite3
+    LIBS fmt::fmt SQLite3::SQLite3
     TEST_DEPS sim/storage)
 if(WAVETANK_FUZZ)
     add_subdirectory(fuzz)

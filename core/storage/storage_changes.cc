@@ -73,8 +73,8 @@ bool StorageWriter::apply(const SnapshotMeta& snapshot) {
     const SnapshotMeta& whose = collecting->meta;
     CHECK(whose.is_draft() ? whose.last == snapshot.last : whose == snapshot);
     CHECK(collecting->bytes == snapshot.bytes);
+    collecting->meta = snapshot;
     state_.snapshot = std::exchange(collecting, std::nullopt);
-    state_.snapshot->meta = snapshot;
     const std::optional<StoredIdentity> identity = std::exchange(next_identity_, std::nullopt);
     if (!identity) return true;
     const std::string record = encode(*identity);

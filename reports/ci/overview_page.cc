@@ -119,8 +119,8 @@ class OverviewPage {
         std::string address;
         for (const char c : std::filesystem::relative(path, folder_, ignored).string()) {
             const auto byte = static_cast<unsigned char>(c);
-            const bool is_plain = (byte < 0x80 && std::isalnum(byte) != 0) ||
-                                  std::string_view("/._-").find(c) != std::string_view::npos;
+            const bool is_plain =
+                (byte < 0x80 && std::isalnum(byte) != 0) || std::string_view("/._-").contains(c);
             address += is_plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
         }
         node.append_attribute("href") = address.c_str();

@@ -195,7 +195,7 @@ std::string name_of(const Measured& measured, const MeasuredCell& cell,
             continue;
         }
         const bool is_name = dimension == "scenario" || dimension == "variant" ||
-                             dimension == "system" || dimension.find(':') != std::string::npos;
+                             dimension == "system" || dimension.contains(':');
         name += (name.empty() ? "" : ", ") + (is_name ? "" : short_dimension(dimension) + " ") +
                 cell.coordinates[i];
     }

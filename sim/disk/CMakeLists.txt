@@ -4,7 +4,7 @@ wavetank_layer(NAME sim/disk
             damage_ledger.cc file_content.cc read_back.cc traced_calls.cc trials/side_trials.cc
             trials/commit_replay.cc commands/sqlite_commands.cc
     DEPS core/base core/raft core/storage sim/kernel sim/observe sim/storage
-    LIBS fmt::fmt SQLite::SQLite3
+    LIBS fmt::fmt SQLite3::SQLite3
     TEST_DEPS core/backup core/server)
 add_test(NAME sim_vfs_crashes
     COMMAND sim_disk_test --gtest_also_run_disabled_tests --gtest_filter=Sim*.DISABLED_NothingIsLost*)

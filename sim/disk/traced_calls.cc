@@ -26,8 +26,8 @@ TracedCalls::~TracedCalls() {
     std::vector<std::string> shown;
     std::set<std::string> of_database;
     for (const std::string& call : calls_) {
-        if (call.find("raft.lock") != std::string::npos) continue;
-        const bool is_of_database = call.find("raft.db") != std::string::npos;
+        if (call.contains("raft.lock")) continue;
+        const bool is_of_database = call.contains("raft.db");
         if (!is_of_database) of_database.clear();
         if (!is_of_database || of_database.insert(call).second) shown.push_back(call);
     }

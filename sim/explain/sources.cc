@@ -87,9 +87,7 @@ bool tell_storage(Teller& teller) {
     std::size_t left = work->second.lines.size();
     for (const Fact& line : work->second.lines) {
         // Of the earlier ones, those that a later mistake most often goes back to.
-        const auto says = [&](const char* word) {
-            return line.what.find(word) != std::string::npos;
-        };
+        const auto says = [&](const char* word) { return line.what.contains(word); };
         const bool is_last = left-- <= kLastLines;
         if (is_last || says("(fails)") || says("removal") || says("creates")) {
             teller.choose(is_last ? Teller::Cause : Teller::Detail, line, {line.event, server});

@@ -100,7 +100,7 @@ void tell_exchange(Teller& teller, const std::vector<Repeats>& all, ServerId one
         if (said.from.server != one || said.to.server != other) continue;
         const std::string kind = kind_of(said);
         if (rare.contains(kind) && !names.contains(kind)) once = &said;
-        if (kind.find("Vote") != std::string::npos) once = nullptr;
+        if (kind.contains("Vote")) once = nullptr;
     }
     if (once != nullptr) teller.choose_sent(Teller::Cause, *once);
 }

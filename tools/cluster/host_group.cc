@@ -37,7 +37,7 @@ std::optional<Error> check_host_name(const std::string& name) {
         return c >= 0x80 || std::isalnum(c) != 0 ||
                std::string_view("._-+@:%/[]").find(static_cast<char>(c)) != std::string_view::npos;
     };
-    if (!name.empty() && name[0] != '-' && name.find("@-") == std::string::npos &&
+    if (!name.empty() && name[0] != '-' && !name.contains("@-") &&
         std::ranges::all_of(name, is_plain)) {
         return std::nullopt;
     }
@@ -141,7 +141,7 @@ Result<std::vector<std::string>> read_hosts(const std::string& text) {
 }
 
 Result<HostGroup> HostGroup::reach(const Setup& setup) {
-    if (setup.data.find('\n') != std::string::npos) {
+    if (setup.data.contains('\n')) {
         return Error{"the name of the folder on the hosts has a line break"};
     }
     std::random_device device;
@@ -175,7 +175,7 @@ Result<HostGroup> HostGroup::load(const std::string& file, Duration patience) {
         const std::string_view line = trimmed(whole);
         if (line.starts_with(kFolder)) {
             group.folder = line.substr(kFolder.size());
-        } else if (line.starts_with(kHost) && line.find('=') != std::string_view::npos) {
+        } else if (line.starts_with(kHost) && line.contains('=')) {
             setup.hosts.emplace_back(trimmed(line.substr(kHost.size())));
         } else if (!line.empty()) {
             return Error{fmt::format("{}: '{}' is neither 'folder PATH' nor 'host NAME=ADDRESS'",
@@ -252,7 +252,7 @@ std::optional<Error> copy_files(const HostFile& from, const HostFile& to) {
     for (const ListedFile& file : files.value()) {
         // Another host must not choose where this machine writes.
         const std::string steps = file.name + "/";
-        if (steps[0] != '/' || steps.find("/../") != std::string::npos) {
+        if (steps[0] != '/' || steps.contains("/../")) {
             return Error{fmt::format("host {}: '{}' is no file in {}", from.host.name(),
                                      printable(file.name), from.path)};
         }

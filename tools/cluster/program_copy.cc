@@ -1,4 +1,4 @@
-// Reads the program's ELF file up to the end of its last segment.
+// Reads each ELF file up to the end of its last segment.
 #include "tools/cluster/program_copy.h"
 
 #include <fmt/format.h>
@@ -31,13 +31,24 @@ printf '\n%s\n' {shell_line}
 umask 077
 fail() {{ printf '%s\n' "$1" >&2; exit 1; }}
 is_whole() {{
-    test -f "$1" && test -x "$1" && test $(wc -c <"$1") -eq {bytes} || return 1
+    test -f "$1" && test -x "$1" && test $(wc -c <"$1") -eq "$bytes" || return 1
     command -v sha256sum >/dev/null || return 0
-    test "$(sha256sum <"$1")" = "{sha256}  -"
+    test "$(sha256sum <"$1")" = "$sha256  -"
 }}
 replace_damaged() {{
     flock 9 2>/dev/null
-    is_whole "$program" || mv -f "$part" "$program"
+    is_whole "$file" || mv -f "$part" "$file"
+}}
+fetch() {{
+    file=$folder/$1 bytes=$2 sha256=$3
+    is_whole "$file" && return
+    find "$programs" -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {{}} +
+    part=$(mktemp "$file.XXXXXX") || exit 1
+    echo "$4"
+    head -c "$bytes" >"$part" && chmod 700 "$part" && is_whole "$part" &&
+        {{ ln "$part" "$file" 2>/dev/null || replace_damaged 9>"$folder/.lock"; }} ||
+        {{ rm -f "$part"; fail "it could not be copied to $programs"; }}
+    rm -f "$part"
 }}
 test -d {cluster} || cd 2>/dev/null
 test "$(uname -sm)" = {system} || fail "it is $(uname -sm), and the program is for "{system}
@@ -47,15 +58,9 @@ program=$folder/{name}
 mkdir -p "$programs" || exit 1
 test -O "$programs" || fail "$programs belongs to another user"
 mkdir -p "$folder" && touch "$folder" || exit 1
-if ! is_whole "$program"; then
-    find "$programs" -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {{}} +
-    part=$(mktemp "$program.XXXXXX") || exit 1
-    echo {wants_line}
-    head -c {bytes} >"$part" && chmod 700 "$part" && is_whole "$part" &&
-        {{ ln "$part" "$program" 2>/dev/null || replace_damaged 9>"$folder/.lock"; }} ||
-        {{ rm -f "$part"; fail "it could not be copied to $programs"; }}
-    rm -f "$part"
-fi
+{fetches}
+LD_LIBRARY_PATH=$(CDPATH= cd "$folder" && pwd)${{LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}}
+export LD_LIBRARY_PATH
 if ! said=$("$program" --version 2>&1 </dev/null); then
     lacking=$(ldd "$program" 2>/dev/null | sed -n 's/^[[:space:]]*\(.*\) => not found$/\1/p' |
         sed '13s/.*/and more/;13q')
@@ -66,11 +71,8 @@ exec "$program" cluster {agent}
 }}
 )sh";
 
-}  // namespace
-
-Result<ProgramCopy> ProgramCopy::of_this_process() {
-    constexpr const char* kSelf = "/proc/self/exe";
-    std::ifstream file(kSelf, std::ios::binary);
+Result<ProgramFile> read_segments(const std::string& path, const std::string& name) {
+    std::ifstream file(path, std::ios::binary);
     ElfW(Ehdr) header{};
     file.read(reinterpret_cast<char*>(&header), sizeof header);
     file.seekg(static_cast<std::streamoff>(header.e_phoff));
@@ -80,17 +82,33 @@ Result<ProgramCopy> ProgramCopy::of_this_process() {
         file.read(reinterpret_cast<char*>(&segment), sizeof segment);
         size = std::max<std::size_t>(size, segment.p_offset + segment.p_filesz);
     }
-    ProgramCopy copy{.name = std::filesystem::read_symlink(kSelf).filename(),
-                     .bytes = std::string(size, '\0')};
-    file.seekg(0).read(copy.bytes.data(), static_cast<std::streamsize>(size));
-    if (!file) return Error{fmt::format("cannot read {}, to copy it to the hosts", kSelf)};
+    std::string bytes(size, '\0');
+    file.seekg(0).read(bytes.data(), static_cast<std::streamsize>(size));
+    if (!file) return Error{fmt::format("cannot read {}, to copy it to the hosts", path)};
     header.e_shoff = 0;  // the table of sections is in the part that is left out
     header.e_shnum = header.e_shstrndx = 0;
-    std::memcpy(copy.bytes.data(), &header, sizeof header);
-    copy.hash = digest_text(hash_bytes(copy.bytes));
+    std::memcpy(bytes.data(), &header, sizeof header);
     std::array<unsigned char, SHA256_DIGEST_LENGTH> sum{};
-    ::SHA256(reinterpret_cast<const unsigned char*>(copy.bytes.data()), size, sum.data());
-    copy.sha256 = fmt::format("{:02x}", fmt::join(sum, ""));
+    ::SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), size, sum.data());
+    return ProgramFile{name, std::move(bytes), fmt::format("{:02x}", fmt::join(sum, ""))};
+}
+
+}  // namespace
+
+Result<ProgramCopy> ProgramCopy::of_this_process() {
+    constexpr const char* kSelf = "/proc/self/exe";
+    Result<ProgramFile> program =
+        read_segments(kSelf, std::filesystem::read_symlink(kSelf).filename());
+    if (!program.ok()) return program.error();
+    ProgramCopy copy;
+    copy.files.push_back(std::move(program.value()));
+    for (const link_map* loaded = _r_debug.r_map; loaded != nullptr; loaded = loaded->l_next) {
+        const std::string name = std::filesystem::path(loaded->l_name).filename();
+        if (!name.starts_with("libstdc++.so") && !name.starts_with("libgcc_s.so")) continue;
+        Result<ProgramFile> library = read_segments(loaded->l_name, name);
+        if (!library.ok()) return library.error();
+        copy.files.push_back(std::move(library.value()));
+    }
     return copy;
 }
 
@@ -98,14 +116,18 @@ std::string ProgramCopy::script(const std::string& cluster) const {
     const std::string data = std::filesystem::path(cluster).parent_path();
     utsname here{};
     ::uname(&here);
+    std::string fetches;
+    for (const ProgramFile& file : files) {
+        fetches += fmt::format("fetch {} {} {} {}\n", shell_quoted(file.name), file.bytes.size(),
+                               file.sha256, shell_quoted(file.wanted_line()));
+    }
     return fmt::format(
         kInstallScript, fmt::arg("shell_line", shell_quoted(kShellLine)),
-        fmt::arg("wants_line", shell_quoted(kWantsProgramLine)), fmt::arg("bytes", bytes.size()),
         fmt::arg("system", shell_quoted(fmt::format("{} {}", here.sysname, here.machine))),
         fmt::arg("data", shell_quoted(data.starts_with('/') ? data : "./" + data)),
-        fmt::arg("hash", hash), fmt::arg("sha256", sha256),
-        fmt::arg("cluster", shell_quoted(cluster)), fmt::arg("name", shell_quoted(name)),
-        fmt::arg("agent", kAgentVerb));
+        fmt::arg("hash", digest_text(hash_bytes(fetches))), fmt::arg("fetches", fetches),
+        fmt::arg("cluster", shell_quoted(cluster)),
+        fmt::arg("name", shell_quoted(files.front().name)), fmt::arg("agent", kAgentVerb));
 }
 
 }  // namespace wavetank

@@ -50,10 +50,9 @@ std::vector<std::string> ssh_session_words(const std::string& host,
 // so.
 constexpr int kLoginsMax = 6;
 bool was_dropped(const Error& error) {
-    return error.message.find("exchange_identification") != std::string::npos &&
-           error.message.find("forwarding failed") == std::string::npos &&
-           error.message.find("ssh: ") == std::string::npos &&
-           error.message.find("Permission denied") == std::string::npos;
+    return error.message.contains("exchange_identification") &&
+           !error.message.contains("forwarding failed") && !error.message.contains("ssh: ") &&
+           !error.message.contains("Permission denied");
 }
 
 std::optional<Error> error_in(const Result<bool>& result) {
@@ -181,8 +180,9 @@ std::optional<Error> SshHost::start_agent() {
     }
     HostChannel& channel = ssh_->channel;
     std::optional<std::string> line = channel.receive_line(kHostReplyPatience);
-    if (line == kWantsProgramLine) {
-        channel.send(setup_.program->bytes, kHostReplyPatience);
+    for (const ProgramFile& file : setup_.program->files) {
+        if (line != file.wanted_line()) continue;
+        channel.send(file.bytes, kHostReplyPatience);
         line = channel.receive_line(kHostReplyPatience);
     }
     if (line == kAgentLine) return std::nullopt;

@@ -19,8 +19,8 @@ set(asio_header ${PROJECT_SOURCE_DIR}/core/tcp/sockets/asio.h)
 # clang++ compiles a test in about half the time of g++. CMake has one compiler for a project, so ccache
 # swaps it. The code under test stays with g++. Only this pair of versions is known to link together.
 if(PROJECT_IS_TOP_LEVEL AND CCACHE AND NOT WAVETANK_SANITIZE AND NOT CMAKE_CXX_FLAGS AND NOT WAVETANK_PROFILE
-   AND CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^12\\.")
-    find_program(WAVETANK_TEST_COMPILER clang++-14 DOC "Compiles the tests; OFF leaves them to g++")
+   AND CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^16\\.")
+    find_program(WAVETANK_TEST_COMPILER clang++-22 DOC "Compiles the tests; OFF leaves them to g++")
     set(test_compiler ${WAVETANK_TEST_COMPILER})
 endif()
 function(wavetank_use_test_compiler target)
@@ -28,7 +28,8 @@ function(wavetank_use_test_compiler target)
         set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER
             env CCACHE_COMPILER=${test_compiler} ${CMAKE_CXX_COMPILER_LAUNCHER})
         target_compile_options(${target} PRIVATE
-            -Qunused-arguments -gdwarf-4 -g1 -fpch-instantiate-templates "SHELL:-Xclang -fno-pch-timestamp")
+            ${WAVETANK_USE_GCC_LIBRARY} -Qunused-arguments -gdwarf-4 -g1 -fpch-instantiate-templates
+            "SHELL:-Xclang -fno-pch-timestamp")
     endif()
 endfunction()
 

@@ -9,7 +9,7 @@ foreach(folder bench core reports scenarios sim tools)
 endforeach()
 list(TRANSFORM patterns PREPEND "${sources}/")
 cmake_policy(PUSH)
-cmake_policy(VERSION 3.16)  # has IN_LIST, and a search does not follow symbolic links
+cmake_policy(VERSION 4.4)  # a search does not follow symbolic links
 file(GLOB_RECURSE files RELATIVE "${sources}" ${patterns})
 list(FILTER files EXCLUDE REGEX "/(node_modules|test|releases)/|^scenarios/library/")
 list(APPEND files README.md ARCHITECTURE.md CHANGELOG.md LICENSE)

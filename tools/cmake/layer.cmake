@@ -22,10 +22,6 @@ function(wavetank_layer)
     string(REPLACE "/" "_" id ${ARG_NAME})
     set(target wavetank_${id})
 
-    if(TARGET SQLite3::SQLite3)  # its name in newer versions of CMake, which warn about the old one
-        list(TRANSFORM ARG_LIBS REPLACE "^SQLite::" SQLite3::)
-    endif()
-
     set(dep_targets)
     foreach(dep ${ARG_DEPS})
         string(REPLACE "/" "_" dep_id ${dep})

@@ -1,5 +1,7 @@
 # Language, warnings, sanitizers and the external libraries that layers may use.
-set(CMAKE_CXX_STANDARD 20)
+include(compiler)
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and a scan defeats ccache
@@ -7,20 +9,19 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release)
 endif()
-# -O2, not -O3: with -O3, g++ 12 gives false -Wrestrict warnings. Vectorized copies of small structs
-# are slower than plain ones. Assertions (CHECK) are on in every build.
+# Vectorized copies of small structs are slower than plain ones. Assertions (CHECK) are on in every
+# build.
 set(WAVETANK_OPTIMIZE "-O2 -fno-tree-vectorize -g1" CACHE STRING "Flags of the Release build type")
 set(CMAKE_CXX_FLAGS_RELEASE "${WAVETANK_OPTIMIZE}")
-# For code whose speed nobody notices: half the compile time. With it, g++ 12 gives false warnings
+# For code whose speed nobody notices: half the compile time. With it, g++ gives false warnings
 # about optional members.
 set(WAVETANK_OPTIMIZE_COLD -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>
     CACHE STRING "Further flags of the Release build type for cold layers")
 
 # For the code that runs at every event. It has many small functions, and g++ inlines few of them.
-# With more inlining, g++ 12 gives false -Wrestrict warnings.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     set(WAVETANK_OPTIMIZE_HOT --param=max-inline-insns-auto=80 --param=max-inline-insns-single=300
-        --param=inline-unit-growth=100 --param=early-inlining-insns=20 -Wno-restrict)
+        --param=inline-unit-growth=100 --param=early-inlining-insns=20)
 endif()
 
 set(WAVETANK_SANITIZE "" CACHE STRING "Comma-separated sanitizers: address,undefined or thread")
@@ -93,7 +94,7 @@ target_link_libraries(wavetank_options INTERFACE Boost::headers fmt::fmt)
 target_compile_definitions(wavetank_options INTERFACE BOOST_ASIO_SEPARATE_COMPILATION)
 if(WAVETANK_SANITIZE)
     target_compile_options(wavetank_options INTERFACE -fno-omit-frame-pointer)  # for their stack traces
-    # g++ 12 gives false warnings about uninitialized variants and std::functions in instrumented
+    # g++ gives false warnings about uninitialized variants and std::functions in instrumented
     # code.
     target_compile_options(wavetank_options INTERFACE
         $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)

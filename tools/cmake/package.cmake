@@ -20,10 +20,11 @@ endif()
 
 set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME programs)
 set(staged ${PROJECT_BINARY_DIR}/installed)
-install(TARGETS wavetank wavetank_server RUNTIME DESTINATION bin)
+include(gcc_runtime)
+wavetank_install_programs(bin wavetank wavetank_server)
 # Other packages have programs called `chat` and `stack`. So the applications have their own folder,
 # and links with a prefix in bin/.
-install(TARGETS ${applications} RUNTIME DESTINATION libexec/wavetank)
+wavetank_install_programs(libexec/wavetank ${applications})
 file(MAKE_DIRECTORY ${staged}/completions)
 foreach(name ${applications})
     file(CREATE_LINK ../libexec/wavetank/${name} ${staged}/wavetank_${name} SYMBOLIC)
@@ -87,7 +88,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 string(JOIN ", " CPACK_DEBIAN_PACKAGE_DEPENDS
     libboost-context-dev libboost-program-options-dev libfmt-dev libisal-dev libprotobuf-dev
     libpugixml-dev libsqlite3-dev libssl-dev libxxhash-dev openssl)
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "bash-completion, cmake, g++, gnuplot-nox, make")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "bash-completion, g++, gnuplot-nox, make")
 # A host has one of the two packages. `wavetank` is not split, because scripts install it alone.
 foreach(relation CONFLICTS PROVIDES REPLACES)
     set(CPACK_DEBIAN_PACKAGE_${relation} wavetank-server)

@@ -43,7 +43,10 @@ def joined(texts: list[str]) -> str:
 class ClangTidy:
     def __init__(self, runner: Runner, sources: list[Source]) -> None:
         self._runner = runner
-        self._tool = find_tool("clang-tidy-14", "clang-tidy", package="clang-tidy")
+        self._tool = find_tool("clang-tidy-22", package="clang-tidy-22")
+        # By itself, clang looks only for the system's GCC.
+        libgcc = runner.run(find_tool("g++", package="g++"), "-print-libgcc-file-name").out.strip()
+        self._library = f"--gcc-install-dir={pathlib.Path(libgcc).parent}"
         self._commands = CompileCommands(runner)
         self._chosen = {source.path for source in sources}
 
@@ -90,7 +93,7 @@ class ClangTidy:
         runner = self._runner
         ended = runner.run(self._tool, f"--config-file={HOME / '.clang-tidy'}",
                            "--header-filter=.*", "--quiet", file, "--", *command.flags, "-H",
-                           *DROPPED_ERRORS, folder=command.directory)
+                           self._library, *DROPPED_ERRORS, folder=command.directory)
         found = runner.split(ended.out, FINDING, command.directory)
         findings = [finding for finding in found if finding.path in self._chosen
                     or (runner.root / finding.path).resolve() == file.resolve()]

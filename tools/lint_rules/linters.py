@@ -11,6 +11,8 @@ from .files import SUFFIXES, CannotRun, Language, Source
 from .runner import HOME, Finding, Runner, find_tool, unchecked
 
 NODE_TOOLS = HOME / "tools/lint_rules"
+# The package `typescript` is the last version that typescript-eslint can use.
+TSC = NODE_TOOLS / "node_modules/typescript-checker/bin/tsc"
 # As scenarios/systems/go/build.sh finds packages, and with all optional parts of its library.
 GO_PATH = "{root}/scenarios/systems/go:/usr/share/gocode"
 GO_TAGS = "-tags=bolt,entry,order,wavetank"
@@ -166,8 +168,8 @@ def tsc(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
             continue
         if (runner.root / folder / "package-lock.json").exists():
             npm_install(runner, folder)
-        ended = runner.run(NODE_TOOLS / "node_modules/.bin/tsc", "--project", folder, "--strict",
-                           "--noEmit", "--pretty", "false", "--listFiles")
+        ended = runner.run(TSC, "--project", folder, "--strict", "--noEmit", "--pretty", "false",
+                           "--listFiles")
         lines = ended.out.splitlines()
         messages = "\n".join(line for line in lines if not line.startswith("/"))
         found = runner.split(messages, r"^(\S.*?)\(\d+,\d+\): error ")

@@ -5,7 +5,7 @@ wavetank_layer(NAME tools/throughput
             runner.cc sitting.cc wavetank_system.cc
     DEPS core/base core/config core/storage core/tcp core/text core/tls reports reports/throughput
          tools/runner sim/setup tools/cluster tools/relay tools/throughput/load
-    LIBS fmt::fmt SQLite::SQLite3
+    LIBS fmt::fmt SQLite3::SQLite3
     PROTOS bench.proto)
 if(WAVETANK_FUZZ)
     add_subdirectory(fuzz)

@@ -112,8 +112,7 @@ Result<std::vector<ThroughputRow>> measure_loads(const CalibrationSetup& setup) 
         }
     }
     for (const std::string& warning : warnings_of(session)) {
-        if (warning.find("p99") == std::string::npos)
-            setup.progress << "warning: " << warning << "\n";
+        if (!warning.contains("p99")) setup.progress << "warning: " << warning << "\n";
     }
     return rows_of(session);
 }

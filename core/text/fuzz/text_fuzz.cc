@@ -8,8 +8,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, std::size_t size) {
     std::string text(reinterpret_cast<const char*>(data), size);
     const auto problem = wavetank::make_plain(text, {.name = "a text", .bytes_max = 1 << 20});
     if (problem) return 0;
-    CHECK(text.find('\0') == std::string::npos);
-    CHECK(text.find('\r') == std::string::npos);
+    CHECK(!text.contains('\0'));
+    CHECK(!text.contains('\r'));
     if (const auto found = wavetank::find_misleading(text)) {
         CHECK(found->offset + found->size <= text.size());
     }

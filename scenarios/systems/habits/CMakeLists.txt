@@ -8,11 +8,10 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/systems)
 
 add_library(habits_code OBJECT raft.cc storage.cc election.cc replication.cc requests.cc)
-set_target_properties(habits_code PROPERTIES UNITY_BUILD ON CXX_STANDARD 20)
+set_target_properties(habits_code PROPERTIES UNITY_BUILD ON)
 
 function(habits_library name forced)
     add_library(${name} MODULE habits.cc $<TARGET_OBJECTS:habits_code>)
-    set_target_properties(${name} PROPERTIES CXX_STANDARD 20)
     target_compile_definitions(${name} PRIVATE FORCED_HABITS="${forced}")
     set(run wavetank run --system $<TARGET_FILE:${name}> --jobs 1)
     add_test(NAME ${name}.Swarm COMMAND ${run} --swarm --seeds 1..60)

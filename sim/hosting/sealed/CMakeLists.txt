@@ -13,7 +13,7 @@ endif()
 
 # The guest has no C library, so it gets none of the build's flags, such as those for sanitizers.
 set(guest ${CMAKE_CURRENT_SOURCE_DIR}/guest)
-set(bare ${CMAKE_CXX_COMPILER} -std=c++20 -O2 -I${PROJECT_SOURCE_DIR}
+set(bare ${CMAKE_CXX_COMPILER} -std=c++23 -O2 -I${PROJECT_SOURCE_DIR}
     -Wall -Wextra -Wshadow -Wconversion -Wno-missing-field-initializers ${WAVETANK_WERROR_FLAG}
     -nostdlib -mgeneral-regs-only -fno-builtin -fno-exceptions -fno-rtti -fno-stack-protector -fcf-protection=none
     -fno-strict-aliasing -fno-asynchronous-unwind-tables -fvisibility=hidden -U_FORTIFY_SOURCE -s -Wl,--build-id=none)

@@ -11,7 +11,9 @@ on:
 jobs:
   simulate:
     runs-on: ubuntu-latest
-    container: debian:12
+    container:
+      image: mambaorg/micromamba:debian12
+      options: --user root
     timeout-minutes: 90
     defaults:
       run:

@@ -1,7 +1,10 @@
 # A pipeline for GitLab. Copy it to .gitlab-ci.yml, and add a nightly pipeline schedule.
 # It needs ci/install.sh, ci/test.sh, and the CI/CD variables that ci/install.sh names.
 simulate:
-  image: debian:12
+  image:
+    name: mambaorg/micromamba:debian12
+    docker:
+      user: root
   timeout: 90m
   variables:
     FLAVOR: gitlab

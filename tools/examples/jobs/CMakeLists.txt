@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.16)
+cmake_minimum_required(VERSION 4.4)
 project(jobs LANGUAGES CXX)
 find_package(Wavetank 0.1 REQUIRED)
 link_libraries(Wavetank::application)

@@ -1,5 +1,5 @@
 # The queue of tools/examples/jobs, with Wavetank as a part of the project and not installed.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(jobs LANGUAGES CXX)
 add_subdirectory(../../.. wavetank)
 

@@ -154,10 +154,10 @@ class Cpp(Repository):
 
     def configure(self, sources):
         self.write({"CMakeLists.txt": f"""
-            cmake_minimum_required(VERSION 3.25)
+            cmake_minimum_required(VERSION 4.4)
             project(planted C CXX)
             set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-            set(CMAKE_CXX_STANDARD 20)
+            set(CMAKE_CXX_STANDARD 23)
             add_library(planted {sources})
             set_target_properties(planted PROPERTIES UNITY_BUILD ON)
             target_include_directories(planted PRIVATE .)
@@ -265,7 +265,7 @@ class TypeScript(Repository):
     def test_types(self):
         self.release({"web/old.ts": self.WRONG_TYPE})
         self.write({
-            "web/tsconfig.json": '{"compilerOptions": {"lib": ["es5"]}, "include": ["*.ts"]}',
+            "web/tsconfig.json": '{"compilerOptions": {"lib": ["es2025"]}, "include": ["*.ts"]}',
             "web/good.ts": "export { a } from './old';\n", "web/wrong.ts": self.WRONG_TYPE,
             "web/wrong.test.ts": self.WRONG_TYPE, "web/below/outside.ts": "export {};\n"})
         self.expect({"web/wrong.ts": "TS2322", "web/below/outside.ts": "not checked"})

@@ -105,7 +105,8 @@ def build_of(commit: str, only_wavetank: bool = False) -> Build:
     targets = "wavetank" if only_wavetank else "wavetank wavetank_library"  # and the applications
     flags = ("-DWAVETANK_OPTIMIZE=-O0 -DWAVETANK_OPTIMIZE_COLD=-O0" if only_wavetank
              else "-UWAVETANK_OPTIMIZE -UWAVETANK_OPTIMIZE_COLD")
-    steps = (f"source tools/lib.sh; install_packages; cmake --preset release {flags} >/dev/null; "
+    steps = ("unset WAVETANK_WERROR; "  # the compiler may be newer than the commit
+             f"source tools/lib.sh; install_packages; cmake --preset release {flags} >/dev/null; "
              f"build release {targets}")
     built = subprocess.run(["bash", "-euo", "pipefail", "-c", steps], cwd=source, check=False)
     need(built.returncode == 0, f"{commit} cannot be built")

@@ -29,7 +29,7 @@ constexpr std::string_view kExplains = "wavetank notes: ";
 std::string_view marked_line(std::string_view output, std::initializer_list<const char*> marks) {
     for (const std::string_view line : lines_of(output)) {
         for (const char* mark : marks) {
-            if (line.find(mark) != std::string_view::npos) return line;
+            if (line.contains(mark)) return line;
         }
     }
     return {};

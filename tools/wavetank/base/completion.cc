@@ -29,7 +29,7 @@ std::set<std::string> candidates_after(const Subcommand& command, const Words& b
     for (const std::string& option : split_at_blanks(command.options)) {
         const std::string name = "--" + option.substr(0, option.find('='));
         options.insert(name);
-        if (option.find('=') != std::string::npos) with_value.insert(name);
+        if (option.contains('=')) with_value.insert(name);
     }
     for (const auto& [letter, named] : option::kLetters) {
         if (with_value.contains(fmt::format("--{}", named->name)))

@@ -166,8 +166,7 @@ std::optional<std::string> begin_reports(const Arguments& given, const std::stri
     if (!folder.empty()) message += "; any failures so far are below " + printable(folder);
     // No format needs to escape what is left.
     std::ranges::replace_if(
-        message,
-        [](char c) { return std::string_view("<>&\"\\\n\t").find(c) != std::string::npos; }, '?');
+        message, [](char c) { return std::string_view("<>&\"\\\n\t").contains(c); }, '?');
     std::vector<std::pair<const ReportKind*, std::string>> reports;
     for (const ReportKind& kind : report_kinds()) {
         for (const Option* option : kind.options) {

@@ -655,6 +655,7 @@ TEST_F(CiTest, AHuntDoesNotPassAFileThatItCouldNotJudge) {
 // The programs that would install, download or compile only write down their calls.
 TEST_F(CiTest, TheRecipeBuildsThePackageOnce) {
     write_program("bin/apt-get", "echo \"$*\" >>calls");
+    write_program("bin/bash", "echo \"$*\" >>calls");
     write_program("bin/cmake", "test \"$1\" = --build || mkdir -p \"$2/build/release\"");
     write_program("bin/cpack", "echo built >wavetank_1_amd64.deb");
     write_program("bin/curl", "echo \"$5\" >\"$4\"");
@@ -667,6 +668,7 @@ TEST_F(CiTest, TheRecipeBuildsThePackageOnce) {
     ASSERT_EQ(shell("WAVETANK_VERSION=a WAVETANK_SOURCE=" WAVETANK_SOURCE_DIR + install).code, 0);
     EXPECT_EQ(read(".wavetank/a.deb"), "built\n");
     EXPECT_THAT(read("calls"), AllOf(HasSubstr(" ninja-build "), HasSubstr("/.wavetank/a.deb")));
+    EXPECT_THAT(read("calls"), HasSubstr("/toolchain /usr/local g++ cmake"));
     EXPECT_EQ(shell("WAVETANK_VERSION=a" + install).code, 0) << "the cache needs no sources";
     ASSERT_EQ(shell("WAVETANK_VERSION=b WAVETANK_PACKAGE=place" + install).code, 0);
     EXPECT_THAT(names_in(".wavetank"), ElementsAre("b.deb"));

@@ -143,7 +143,7 @@ class ArgumentReader {
 }  // namespace
 
 Request read_request(std::string_view line) {
-    if (line.size() > kLineBytesMax || line.find('\0') != std::string_view::npos) {
+    if (line.size() > kLineBytesMax || line.contains('\0')) {
         return {.error = kBadFormat};
     }
     for (const Form& form : kForms) {

@@ -150,6 +150,8 @@ refusals() {
     ends 1 cluster start --dir full --hosts c
     says 'host c: cannot write .*No space left'
     on c mount -o remount,size=256m hosts/c/.wavetank
+    # A host needs no libstdc++ of its own.
+    on c mount --bind unreadable "$(ldd "$program" | awk '/libstdc/ { print $3 }')"
     ends 0 cluster start --dir full --hosts c
     ends 0 cluster kill --dir full
 
