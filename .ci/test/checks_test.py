@@ -44,6 +44,7 @@ class WithFakeTools(InFolder):
             jobs_number() { echo 1; }
             install_packages() { :; }
             install_packages_of() { :; }
+            need_toolchain() { :; }
             build() { :; }
             """)
         for name in ("dependencies/need lint test budget mutants readme page fuzz determinism "

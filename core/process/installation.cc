@@ -1,7 +1,7 @@
 // The kernel tells the program's real path, also when it was called through a link.
 #include "core/process/installation.h"
 
-#include <filesystem>
+#include <link.h>
 
 namespace wavetank {
 
@@ -15,6 +15,15 @@ std::optional<std::string> installed_path(const std::string& relative) {
     }
     if (!std::filesystem::exists(prefix / relative, failed)) return std::nullopt;
     return (prefix / relative).string();
+}
+
+std::vector<std::filesystem::path> loaded_gcc_libraries() {
+    std::vector<std::filesystem::path> files;
+    for (const link_map* loaded = _r_debug.r_map; loaded != nullptr; loaded = loaded->l_next) {
+        const std::filesystem::path name = std::filesystem::path(loaded->l_name).filename();
+        if (name == "libstdc++.so.6" || name == "libgcc_s.so.1") files.emplace_back(loaded->l_name);
+    }
+    return files;
 }
 
 }  // namespace wavetank

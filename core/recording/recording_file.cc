@@ -67,7 +67,8 @@ std::optional<Error> RecordingFile::prepare(const std::string& folder) {
     std::error_code error;
     std::filesystem::path part;
     for (const std::filesystem::path& name : std::filesystem::path(folder)) {
-        if (!error && !create_private_folder(part /= name) && errno != EEXIST)
+        part /= name;
+        if (!error && !create_private_folder(part) && errno != EEXIST)
             error.assign(errno, std::generic_category());
     }
     if (!error && !std::filesystem::is_directory(folder, error))

@@ -10,7 +10,9 @@ namespace wavetank {
 namespace {
 
 const Expect& without_not(const Expect& question) {
-    return question.join == Expect::Join::Not ? without_not(question.parts.front()) : question;
+    const Expect* inner = &question;
+    while (inner->join == Expect::Join::Not) inner = &inner->parts.front();
+    return *inner;
 }
 
 CheckUnit unit_of(const Expect& whole) {

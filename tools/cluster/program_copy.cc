@@ -15,6 +15,7 @@
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
+#include "core/process/installation.h"
 #include "tools/cluster/host_agent.h"
 
 namespace wavetank {
@@ -102,10 +103,8 @@ Result<ProgramCopy> ProgramCopy::of_this_process() {
     if (!program.ok()) return program.error();
     ProgramCopy copy;
     copy.files.push_back(std::move(program.value()));
-    for (const link_map* loaded = _r_debug.r_map; loaded != nullptr; loaded = loaded->l_next) {
-        const std::string name = std::filesystem::path(loaded->l_name).filename();
-        if (!name.starts_with("libstdc++.so") && !name.starts_with("libgcc_s.so")) continue;
-        Result<ProgramFile> library = read_segments(loaded->l_name, name);
+    for (const std::filesystem::path& path : loaded_gcc_libraries()) {
+        Result<ProgramFile> library = read_segments(path, path.filename());
         if (!library.ok()) return library.error();
         copy.files.push_back(std::move(library.value()));
     }

@@ -74,6 +74,7 @@ function(wavetank_library_of target name layer)
     target_include_directories(${target} SYSTEM INTERFACE $<BUILD_INTERFACE:${WAVETANK_HEADERS}>)
     target_compile_features(${target} INTERFACE cxx_std_20)
     target_link_libraries(${target} PRIVATE ${external})
+    target_link_options(${target} INTERFACE LINKER:--build-id)  # options.cmake tells why
 endfunction()
 
 wavetank_library_of(wavetank_library application wavetank_application)

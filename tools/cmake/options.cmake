@@ -92,6 +92,8 @@ target_compile_options(wavetank_options INTERFACE
 # The parts of Asio that are no templates are compiled once, in core/tcp/sockets/asio.cc.
 target_link_libraries(wavetank_options INTERFACE Boost::headers fmt::fmt)
 target_compile_definitions(wavetank_options INTERFACE BOOST_ASIO_SEPARATE_COMPILATION)
+# --merge tells programs apart by their build id, which only some compilers add by themselves.
+target_link_options(wavetank_options INTERFACE LINKER:--build-id)
 if(WAVETANK_SANITIZE)
     target_compile_options(wavetank_options INTERFACE -fno-omit-frame-pointer)  # for their stack traces
     # g++ gives false warnings about uninitialized variants and std::functions in instrumented

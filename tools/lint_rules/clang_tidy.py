@@ -16,7 +16,7 @@ FINDING = r"^(\S.*?):\d+:\d+: (?:fatal error|error|warning): "
 # What the compiler's option -H prints for each header.
 INCLUDED = re.compile(r"^\.+ (.*)\n", re.MULTILINE)
 # The only warning of the compiler that is wanted; the builds check the others.
-DROPPED_ERRORS = ("-Wno-everything", "-Wunused-result", "-include",
+DROPPED_ERRORS = ("-Wno-everything", "-Wunused-value", "-include",
                   str(HOME / "tools/lint_rules/dropped_errors.h"))
 
 

@@ -8,5 +8,6 @@
 
 #include "core/base/result.h"
 
+// NOLINTNEXTLINE(*-std-namespace-modification): the type has an argument of ours
 template class __attribute__((warn_unused_result)) std::optional<wavetank::Error>;
 #endif

@@ -44,7 +44,7 @@ class AcceptLoop::Refused : public std::enable_shared_from_this<Refused> {
     }
     void end() {
         tell();
-        socket_.close(ignored_);
+        (void)socket_.close(ignored_);
         timer_.cancel();
     }
 
@@ -60,7 +60,7 @@ class AcceptLoop::Refused : public std::enable_shared_from_this<Refused> {
     void tell() {
         if (refusal_.empty()) return;
         socket_.write_some(asio::buffer(std::exchange(refusal_, "")), ignored_);
-        socket_.shutdown(tcp::socket::shutdown_send, ignored_);
+        (void)socket_.shutdown(tcp::socket::shutdown_send, ignored_);
     }
 
     tcp::socket socket_;
@@ -116,7 +116,7 @@ void AcceptLoop::log_rarely(const std::string& line) {
 
 void AcceptLoop::close() {
     boost::system::error_code ignored;
-    socket_.close(ignored);
+    (void)socket_.close(ignored);
     pause_.cancel();
     for (const auto& each : std::exchange(refused_, {})) {
         if (const auto refused = each.lock()) refused->end();

@@ -295,7 +295,8 @@ static void on_append_entries(struct message request, char* batch) {
     }
     for (char* each; (each = strsep(&batch, "|")) != NULL;) {
         const long term = strtol(each, &each, 10);
-        if (++index > last_index || entries[index].term != term) append(index, term, each + 1);
+        index += 1;
+        if (index > last_index || entries[index].term != term) append(index, term, each + 1);
     }
     const long known = request.third < index ? request.third : index;
     if (known > commit_index) commit_index = known;
@@ -464,11 +465,11 @@ int main(int count, char** words) {
         fputs("usage: server ID ADDRESS,ADDRESS,... FOLDER HEARTBEAT_MS ELECTION_MS\n", stderr);
         return 64;
     }
-    id = atoi(words[1]);
+    id = (int)strtol(words[1], NULL, 10);
     for (char* rest = words[2]; rest != NULL && servers < SERVERS_MAX;)
         addresses[++servers] = strsep(&rest, ",");
-    heartbeat_ms = atol(words[4]);
-    election_ms = atol(words[5]);
+    heartbeat_ms = strtol(words[4], NULL, 10);
+    election_ms = strtol(words[5], NULL, 10);
     recover(words[3]);
     unsigned seed = 0;
     check(getrandom(&seed, sizeof seed, 0) > 0, "getrandom");

@@ -35,6 +35,7 @@ class Thorough final : public Adapter {
         if (batch_.size() >= batch_size_) return propose();
         if (batch_.size() == 1) after(short_delay(), [this] { propose(); });
     }
+    // NOLINTNEXTLINE(*-shadowing-base-method): the kit calls that of the exported class
     void order(uint64_t request, int what, uint32_t who) {
         if (what == WT_SNAPSHOT) return Adapter::order(request, what, who);
         const int error = what == WT_TRANSFER ? transfer(request, who) : change(request, what, who);
@@ -53,7 +54,7 @@ class Thorough final : public Adapter {
     bool one_in(int count) { return random(1, count) == 1; }
     // From 1 to `most`. Each number of binary digits is about equally likely.
     unsigned up_to(unsigned most) {
-        const int shift = random(0, static_cast<int>(std::bit_width(most)) - 1);
+        const int shift = random(0, std::bit_width(most) - 1);
         return random(1, static_cast<int>(std::max(1U, most >> shift)));
     }
     // For what a commit or a transfer waits for. The host's disks and network add the long delays.

@@ -62,7 +62,7 @@ maelstrom_mistake(log_on_stdout "standard[ \n]+error")
 
 # Messages that multiply may be a burst that ends, so they break no rule.
 maelstrom_case(bursts two_nodes)
-maelstrom_says(bursts "^UNKNOWN.*a[ \n]+storm[ \n]+of[ \n]+messages")
+maelstrom_says(bursts "(^|\n)UNKNOWN.*a[ \n]+storm[ \n]+of[ \n]+messages")
 
 # Nodes with threads.
 set(twice --seeds 1..2 --jobs 1 --check-determinism)

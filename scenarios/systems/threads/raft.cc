@@ -333,7 +333,8 @@ Head Server::answer_append(uint32_t from, const Head& head, const std::vector<En
         uint64_t index = head.index;
         bool has_written = false;
         for (const Entry& entry : entries) {
-            if (++index <= last() && log_[index].term == entry.term) continue;
+            index += 1;
+            if (index <= last() && log_[index].term == entry.term) continue;
             if (index <= last()) cut_log(index - 1);
             append(entry);
             has_written = true;

@@ -33,7 +33,7 @@ class LibraryLinux final : public LinuxHost, public LinuxPort {
  public:
     LibraryLinux(LibraryServer& server, TcpDirectory& directory, const LinuxOptions& options)
         : server_(server), directory_(directory), files_(*this, options) {}
-    ~LibraryLinux() override { end_start(); }
+    ~LibraryLinux() override { end_start(); }  // NOLINT(*-escape): a start has a process
 
     // With `damage`, one byte of its files reads changed.
     void start(std::optional<uint64_t> damage);

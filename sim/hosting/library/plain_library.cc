@@ -124,7 +124,7 @@ bool has_own_protobuf(const ElfFile& file) {
         const std::string_view name =
             file.text(file.texts_of(file.dynamic_section()), entry.d_un.d_val);
         if (name.starts_with("libprotobuf.") &&
-            ::dlopen(name.data(), RTLD_NOW | RTLD_NOLOAD) == nullptr)
+            ::dlopen(std::string(name).c_str(), RTLD_NOW | RTLD_NOLOAD) == nullptr)
             return true;
     }
     return has_it && !is_symbolic;

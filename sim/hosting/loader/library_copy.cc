@@ -256,7 +256,7 @@ std::string LibraryCopy::link(const Part& part, const Replacements& replacements
             if (const uintptr_t other = replacements(entry.name)) {
                 overwrite(entry.place, other);
             } else if (binds_to_program(entry)) {
-                overwrite(entry.place, address_of(::dlsym(RTLD_DEFAULT, entry.name.data())));
+                overwrite(entry.place, address_of(entry.in_program()));
             } else if (entry.name.starts_with(kOfThreadSanitizer)) {
                 problem = fmt::format("calls {}; compile it without -fsanitize=thread", entry.name);
             }
@@ -281,8 +281,7 @@ bool LibraryCopy::binds_to_program(const Relocation& entry) const {
         return part.file->exported(entry.name) != nullptr;
     };
     // The first test is quick, and true for most variables.
-    return std::ranges::none_of(parts_, has_target) &&
-           ::dlsym(RTLD_DEFAULT, entry.name.data()) != nullptr &&
+    return std::ranges::none_of(parts_, has_target) && entry.in_program() != nullptr &&
            std::ranges::none_of(parts_, exports);
 }
 

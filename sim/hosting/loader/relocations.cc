@@ -11,6 +11,7 @@
 #include <cstdio>
 #include <cstring>
 #include <span>
+#include <string>
 
 #include "core/base/check.h"
 #include "sim/hosting/loader/dependencies.h"
@@ -43,6 +44,10 @@ void protect(void* place, std::size_t bytes, int rights) {
 }
 
 }  // namespace
+
+void* Relocation::in_program() const {
+    return ::dlsym(RTLD_DEFAULT, std::string(name).c_str());
+}
 
 void for_each_relocation(void* handle, const std::function<void(const Relocation&)>& visit) {
     const link_map& map = map_of(handle);

@@ -16,6 +16,9 @@ struct Relocation {
     bool is_variable = false;
     int64_t addend = 0;
     uintptr_t* place = nullptr;
+
+    // The symbol of this name that the program itself sees; null if there is none.
+    void* in_program() const;
 };
 
 // `handle` is what dlopen has returned.

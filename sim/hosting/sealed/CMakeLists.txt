@@ -4,7 +4,7 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
         processor.cc program_image.cc sealed_process.cc)
 endif()
 wavetank_layer(NAME sim/hosting/sealed
-    SOURCES real_files.cc ${sources}
+    SOURCES library_folders.cc real_files.cc ${sources}
     DEPS core/base core/process sim/hosting/linux
     LIBS fmt::fmt)
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)

@@ -17,6 +17,7 @@
 #include "core/base/hash.h"
 #include "sim/hosting/linux/system_call.h"
 #include "sim/hosting/sealed/channel.h"
+#include "sim/hosting/sealed/library_folders.h"
 
 namespace wavetank {
 namespace {
@@ -49,9 +50,8 @@ constexpr MadeUpLink kMadeUpLinks[] = {
     {"/proc/self/exe", ""}, {"/proc/self/root", "/"}, {"/dev/fd", RealFiles::kDescriptorsFolder},
     {"/dev/stdin", "fd/0"}, {"/dev/stdout", "fd/1"},  {"/dev/stderr", "fd/2"}};
 
-// It lists all libraries of the machine. Its size is rounded, and it is not in the digests, so that
-// installing a package changes no run. The libraries that it leads to are in the digests.
-constexpr std::string_view kLibraryCache = "/etc/ld.so.cache";
+// The cache lists all libraries of the machine. Its size is rounded, and it is not in the digests,
+// so that installing a package changes no run. The libraries that it leads to are in the digests.
 constexpr off_t kLibraryCacheStep = 4 << 20;
 
 bool lies_in(std::string_view path, std::string_view folder) {
@@ -130,6 +130,9 @@ std::map<std::string, uint64_t> RealFiles::digests() const {
             all[path] = hash_of_file(*node);
         if (node && node->hash_of_names) all[path] = *node->hash_of_names;
     }
+    for (const auto& [path, library] : libraries_) {
+        if (library.was_opened && !library.real.empty()) all[path] = hash_of_file(library);
+    }
     return all;
 }
 
@@ -207,9 +210,30 @@ RealFiles::Node* RealFiles::node_at(const std::string& path) {
     return place->second ? &*place->second : nullptr;
 }
 
+// The loader opens a library by its whole path, and also looks whether its folder exists. Nothing
+// else in or above that folder is shown.
+RealFiles::Node* RealFiles::library_at(std::string_view asked) {
+    if (!asked.contains("lib")) return nullptr;
+    Node node{normal_path(asked)};
+    if (real_path_of(node.path)) return nullptr;
+    const std::filesystem::path path = node.path;
+    struct stat status {};
+    if (is_library_folder(path)) {
+        node.status = shown_status(path, S_IFDIR, 0);
+    } else if (path.filename().string().contains(".so") && is_library_folder(path.parent_path()) &&
+               ::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode)) {
+        node.real = path;
+        node.status = shown_status(path, status.st_mode, status.st_size, status.st_mtim);
+    } else {
+        return nullptr;
+    }
+    return &libraries_.try_emplace(path, std::move(node)).first->second;
+}
+
 RealFiles::Found RealFiles::find(std::string_view path, bool follows_last_link,
                                  const std::string& program) {
     constexpr int kLinksMax = 40;
+    if (Node* const library = library_at(path)) return {library, 0, library->path, true};
     Found found;
     std::string rest(path);
     for (int links = 0; !rest.empty();) {

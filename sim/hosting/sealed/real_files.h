@@ -1,5 +1,6 @@
-// The real files that sealed processes may read: the machine's runtimes (/usr, /lib, /bin and their
-// settings in /etc), and the folders that the user names. Nothing here opens a file for writing.
+// The real files that sealed processes may read: the machine's runtimes (/usr, /lib, /bin, their
+// settings in /etc, and other shared libraries), and the folders that the user names. Nothing here
+// opens a file for writing.
 //
 // A process sees nothing of a file that would differ between machines with the same files: inode
 // numbers, owners and the order of a folder are made up.
@@ -71,10 +72,12 @@ class RealFiles {
  private:
     std::optional<std::string> real_path_of(const std::string& path) const;
     std::optional<Node> make_node(const std::string& path) const;
+    Node* library_at(std::string_view asked);
     std::string target_of_link(const Node& link) const;
 
     std::vector<ReadablePath> named_;
     std::map<std::string, std::optional<Node>> nodes_;
+    std::map<std::string, Node> libraries_;  // outside the folders of runtimes
 };
 
 }  // namespace wavetank

@@ -207,7 +207,7 @@ class Cpp(Repository):
         self.write({"dropped.cc": declared + "void g() { f(); }\n",
                     "meant.cc": declared + "void h() { (void)f(); }\n"})
         self.configure("dropped.cc meant.cc")
-        self.expect({"dropped.cc": "unused-result"})
+        self.expect({"dropped.cc": "unused-value"})
 
     def test_a_file_that_cannot_be_checked_is_a_finding(self):
         self.release({"old.h": "#error broken\n"})

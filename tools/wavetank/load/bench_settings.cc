@@ -83,6 +83,7 @@ Result<std::vector<BenchServers>> servers_with(const Engine& engine,
     std::vector<BenchServers> all;
     for (const LoadedScenario& each : scenarios.value()) {
         std::vector<std::string> names;
+        names.reserve(each.coordinates.size());
         for (const auto& [path, value] : each.coordinates)
             names.push_back(short_dimension(path) + "=" + value);
         all.push_back({names.empty() ? BenchServers().name : fmt::to_string(fmt::join(names, " ")),

@@ -69,9 +69,9 @@ static void log_to_file(void) {
 }
 
 static void repeat_numbers(void) {
-    srand(7);
+    srand(7);  // NOLINT(*-generator-seed): the numbers must repeat
     const int first = rand();
-    srand(7);
+    srand(7);  // NOLINT(*-generator-seed): the numbers must repeat
     assert(rand() == first && rand() != first);
 }
 

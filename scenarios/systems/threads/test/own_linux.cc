@@ -153,7 +153,7 @@ void race_in_stdio(bool renames) {
 [[gnu::noinline]] void do_deed(const std::string& deed) {
     if (deed == "io_uring") syscall(SYS_io_uring_setup, 1, nullptr);
     if (deed == "io_uring_in_assembly") in_assembly(SYS_io_uring_setup, 1, 0, 0);
-    if (deed == "program") assert(std::system("true") == 0);
+    if (deed == "program") assert(std::system("true") == 0);  // NOLINT(*-command-processor)
     if (deed == "name") address_of("raft-2");
     if (deed == "abort") std::abort();
     assert(deed != "assert");

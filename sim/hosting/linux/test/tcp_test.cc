@@ -83,8 +83,8 @@ TEST(Tcp, BytesArriveOnceAndInOrder) {
         for (std::size_t written = 0, step = 0; count != 0 && step < 20'000; ++step, both.run(1)) {
             const long more = both.one(SYS_write, writer, &all[written],
                                        std::min(all.size() - written, 1 + both.draw(40'000)));
-            if (more > 0 && (written += static_cast<std::size_t>(more)) == all.size())
-                both.one(SYS_close, writer);
+            if (more > 0) written += static_cast<std::size_t>(more);
+            if (more > 0 && written == all.size()) both.one(SYS_close, writer);
             if (reader < 0) reader = both.two(SYS_accept4, listener, 0, 0, SOCK_NONBLOCK);
             if (step > 1000) count = both.two(SYS_read, reader, piece.data(), piece.size());
             if (count > 0) got.append(piece.data(), static_cast<std::size_t>(count));

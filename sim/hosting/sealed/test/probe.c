@@ -202,7 +202,11 @@ static void map_file(void) {
     REQUIRE(pwrite(file, "seen", 4, 0) == 4 && strcmp(bytes, "seen") == 0);
     char* block = calloc(1, 1 << 20);
     block[0] = 1;
-    for (size_t size = 2 << 20; size < 64 << 20; size *= 2) block = realloc(block, size);
+    for (size_t size = 2 << 20; size < 64 << 20; size *= 2) {
+        char* larger = realloc(block, size);
+        REQUIRE(larger != NULL);
+        block = larger;
+    }
     REQUIRE(block[0] == 1);
 }
 
@@ -224,7 +228,7 @@ static void look_up_names(void) {
 /* ---- Calls that must not reach the real machine. The test has made their target. ---- */
 
 static long stray_call(const char* name, const char* target) {
-    const struct sockaddr_in address = address_with(atoi(target));
+    const struct sockaddr_in address = address_with((int)strtol(target, NULL, 10));
     struct sockaddr_un local = {AF_UNIX, ""};
     char other[300];
     snprintf(local.sun_path, sizeof local.sun_path, "%s", target);
@@ -243,11 +247,11 @@ static long stray_call(const char* name, const char* target) {
     CASE("mmap", (long)mmap(NULL, 1, PROT_WRITE, MAP_SHARED, open(target, O_RDONLY), 0));
     CASE("mprotect",
          mprotect(mmap(NULL, 1, PROT_READ, MAP_SHARED, open(target, O_RDONLY), 0), 1, PROT_WRITE));
-    CASE("tcp", connect_to(atoi(target)));
+    CASE("tcp", connect_to((int)strtol(target, NULL, 10)));
     CASE("udp",
          sendto(socket(AF_INET, SOCK_DGRAM, 0), "x", 1, 0, (const void*)&address, sizeof address));
     CASE("unix", connect(socket(AF_UNIX, SOCK_STREAM, 0), (void*)&local, sizeof local));
-    CASE("kill", kill(atoi(target), SIGTERM));
+    CASE("kill", kill((int)strtol(target, NULL, 10), SIGTERM));
     CASE("fork", fork());
     CASE("exec", execlp("touch", "touch", other, (char*)NULL));
     CASE("io_uring", syscall(SYS_io_uring_setup, 1, (char[120]){0}));

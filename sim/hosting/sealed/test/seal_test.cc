@@ -15,6 +15,7 @@
 #include <functional>
 
 #include "core/base/text.h"
+#include "core/process/installation.h"
 #include "core/process/subprocess.h"
 #include "core/process/temporary_folder.h"
 #include "sim/hosting/sealed/test/node_for_tests.h"
@@ -63,6 +64,12 @@ TEST(Seal, AFileThatWasNotNamedIsNotRead) {
                     HasSubstr(secret + ", which is outside the readable folders"));
     }
     EXPECT_EQ(end_of_stray("read", folder.path_of("none")), kFails);
+}
+
+TEST(Seal, TheLibrariesOfGccAreReadWhereverTheyLie) {
+    ASSERT_FALSE(loaded_gcc_libraries().empty());
+    for (const std::filesystem::path& library : loaded_gcc_libraries())
+        EXPECT_EQ(end_of_stray("read", library), "exits with status 0") << library;
 }
 
 TEST(Seal, NoCallReachesARealSocket) {

@@ -309,7 +309,8 @@ static inline uint64_t* wt_kit_last_served(wt_kit_link* link, uint64_t connectio
     while (link->last_served.size / sizeof none <= connection) {
         wt_put_raw(&link->last_served, &none, sizeof none);
     }
-    return (uint64_t*)(void*)link->last_served.data + connection;
+    void* all = link->last_served.data;
+    return (uint64_t*)all + connection;
 }
 
 static inline void wt_kit_on_request(wt_calls* calls, uint32_t from, wt_kit_packet packet) {
