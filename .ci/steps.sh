@@ -279,10 +279,10 @@ run_step() {
 
 # summary NAME: the remarks of the step, and ctest's summary if it has run ctest.
 summary() {
-    grep -qE -e "$remarks" -e '% tests passed,' "$logs/$1.log" || return 0
+    grep -qE -e "$remarks" -e '% tests passed' "$logs/$1.log" || return 0
     say_when "summary of $1"
     sed -nE "/$remarks/p" "$logs/$1.log"
-    sed -n '/% tests passed,/,/^Total Test time/p' "$logs/$1.log"
+    sed -n '/% tests passed/,/^Total Test time/p' "$logs/$1.log"
 }
 
 # summaries NAME...: that of `release` comes last.

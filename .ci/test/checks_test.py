@@ -10,7 +10,7 @@ import tempfile
 import unittest
 
 HOME = pathlib.Path(__file__).resolve().parents[2]
-SUMMARY = "100% tests passed, 0 tests failed out of 2\n\nTotal Test time (real) = 1 sec\n"
+SUMMARY = "100% tests passed out of 2\n\nTotal Test time (real) = 1 sec\n"
 
 
 class InFolder(unittest.TestCase):

@@ -95,9 +95,9 @@ constexpr KernelFile kKernelFiles[] = {
 // Whether Linux has these depends on its hardware and configuration, so programs do without them.
 bool may_be_missing(std::string_view path) {
     constexpr std::string_view kOptional[] = {
-        "/sys/",         "/proc/cgroups",    "/proc/net/if_inet6",    "/proc/pressure",
-        "/proc/self/io", "/proc/sys/crypto", "/proc/sys/kernel/yama", "/proc/sys/net/mptcp",
-        "/proc/xen",     "/proc/vz"};
+        "/sys/",         "/proc/cgroups",    "/proc/net/if_inet6",     "/proc/pressure",
+        "/proc/self/io", "/proc/sys/crypto", "/proc/sys/kernel/yama",  "/proc/sys/net/mptcp",
+        "/proc/xen",     "/proc/vz",         "/proc/version_signature"};
     const bool is_of_other_process =
         path.starts_with("/proc/") && path.find_first_not_of("0123456789", 6) == path.npos;
     return is_of_other_process ||
