@@ -87,6 +87,7 @@ target_compile_options(wavetank_options INTERFACE
     -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
     -Wold-style-cast -Woverloaded-virtual -Wimplicit-fallthrough ${WAVETANK_WERROR_FLAG}
     -Wno-missing-field-initializers  # designated initializers omit fields that have a default
+    $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>  # it reports those in Boost's templates
     -ffp-contract=off)
 # All targets have the same macros, because a precompiled header is only used if they are equal.
 # The parts of Asio that are no templates are compiled once, in core/tcp/sockets/asio.cc.
