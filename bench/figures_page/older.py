@@ -30,8 +30,9 @@ def checkout(commit: str) -> pathlib.Path:
 
 def build(folder: pathlib.Path, *targets: str) -> pathlib.Path:
     """Returns the folder of the release build."""
-    steps = ("unset WAVETANK_WERROR; "  # the compiler may be newer than the commit
-             f"source tools/lib.sh; install_packages; build release {shlex.join(targets)}")
+    steps = f"source tools/lib.sh; install_packages; build release {shlex.join(targets)}"
+    if folder != ROOT:  # the compiler may be newer than the commit
+        steps = f"unset WAVETANK_WERROR; {steps}"
     subprocess.run(["bash", "-euo", "pipefail", "-c", steps], cwd=folder, check=True,
                    stdout=sys.stderr)
     return folder / "build/release"

@@ -23,7 +23,7 @@ constexpr Duration kKillPatience = seconds(20);
 // Behind NAT, a host does not have the address at which others reach it.
 std::string listening_address(ServerHost& host, const std::string& address) {
     if (!host.check_port({address, 0})) return address;
-    return !address.contains(':') ? "0.0.0.0" : "::";
+    return address.contains(':') ? "::" : "0.0.0.0";
 }
 
 // Gives each server the address of its host, and checks its ports there.
