@@ -178,6 +178,7 @@ class OverviewPage {
 
     void add_scenarios(pugi::xml_node body) const {
         std::vector<const Overview::ScenarioRow*> rows;
+        rows.reserve(overview_.scenarios.size());
         for (const Overview::ScenarioRow& row : overview_.scenarios) rows.push_back(&row);
         std::ranges::stable_sort(rows, {}, [](const Overview::ScenarioRow* row) {
             return std::tuple(row->counts.failed == 0, row->counts.unknown == 0, row->known == 0);
