@@ -72,7 +72,8 @@ def measure(version: str, commit: str, folder: pathlib.Path, quick: bool,
         f"the bugs. Every third [planted bug](#planted-bugs-caught) is hunted in {RANGES} ranges "
         f"of {searches.RANGE:,} seeds. Each [former bug](#bugs-of-other-rafts-caught) is hunted "
         f"once, for at most {searches.SEARCH_SECONDS:.0f} s. A bug that is not caught counts as "
-        "half a catch.",
+        "half a catch. Scenarios in `any_raft` were written with former bugs in mind, which "
+        "favours the newer release.",
         table(["job", "per second of processor time", f"ratio to {version}"], speeds, 2),
         "The last table shows how the cost of a run without faults grows with ten times the size.",
         table(["size", "times the processor time", "times the memory"], growth, 1)], True)
