@@ -143,7 +143,11 @@ var servers = []change{
 	in("sync/mutex.go", all, edit{`(\nfunc \(m \*Mutex\) )((Lock|TryLock|Unlock)\()`, "${1}virtual$2"}),
 	in("sync/rwmutex.go", all, edit{`\) TryRLock\(`, ") virtualTryRLock("}, edit{`\) RUnlock\(`, ") virtualRUnlock("},
 		begin(`\(rw \*RWMutex\) RLock`,
-			"if virtualBefore != nil { virtualBefore(rw.virtualName(), virtualCallers()) }; rw.virtualAsk(); virtualWanted = &rw.w")),
+			"if rw.w.virtualIsPeeked() { return }; "+
+				"if virtualBefore != nil { virtualBefore(rw.virtualName(), virtualCallers()) }; rw.virtualAsk(); virtualWanted = &rw.w"),
+		begin(`\(rw \*RWMutex\) Lock`, "if rw.w.virtualIsPeeked() { return };"),
+		begin(`\(rw \*RWMutex\) TryLock`, "if rw.w.virtualIsPeeked() { return true };"),
+		begin(`\(rw \*RWMutex\) Unlock`, "if virtualPeek != nil { return };")),
 	in("os/proc.go", all, begin("Exit", "if virtualExit != nil { virtualExit(code) }")),
 	in("os/file.go", all, begin(`\(f \*File\) Write`,
 		"if (f == Stdout || f == Stderr) && virtualPrint != nil && virtualPrint(b) { return len(b), nil }")),

@@ -32,7 +32,7 @@ step { at: "290ms" expect { metric: TERM min: 2 } }
 END
 gives() { HABIT=$1 ends "$2" run calm.textproto --system ./mine.so --seed 1 --check-determinism; }
 
-for habit in atomic select goto yield bounded bounded_with_break foreign_loop goroutines mutexes; do
+for habit in atomic select goto yield bounded bounded_with_break foreign_loop goroutines mutexes locked; do
     gives $habit 0
     BUG=yes gives $habit 1 && says 'election safety'
 done
@@ -47,7 +47,10 @@ for habit in busy_owners idle_owner; do HABIT=$habit ends 0 run shown.textproto 
 gives computes 0
 BUG=yes gives computes 2 && says 'main.go:[0-9]+'
 BUG=yes gives counts 1 && says 'election safety'
-gives nobody 2 && says 'no single mutex or goroutine'
+for habit in nobody logger listener; do
+    gives $habit 2 && says 'no single mutex or goroutine'
+    LOOK_LOCKS=yes gives $habit 2 && says 'no single mutex or goroutine'
+done
 
 gives registers 2 && says 'registers a name in a global table'
 BUG=yes gives foreign_cache 1 && says 'election safety'

@@ -136,6 +136,7 @@ type Host struct {
 	toldOfMutex   bool
 	panickedLooks int
 	hasWatched    bool
+	lookWaits     bool                 // Look has waited for something other than a mutex
 	isInspected   bool                 // see inspect
 	stopped       bool                 // because of its disk
 	waiting       []chan bool          // goroutines that wait until this server is called

@@ -57,11 +57,15 @@ func claimLock(lock *sync.Mutex, word *int32, isShared bool) {
 	if h != nil && (*word != 0 || *(*int32)(unsafe.Pointer(lock)) != 0 || !virtualIsInHeap(unsafe.Pointer(lock))) {
 		h.doubtSharedLock(lock, isShared)
 	}
+	r := h.runningRoutine()
+	if r != nil && !isShared && (*word != 0 || h.isOutermostOwner(lock)) {
+		h.noteAuthor(r)
+	}
 	claims = append(claims, claim{})
 	c := &claims[len(claims)-1] // filled in place, which is faster
 	c.lock, c.word, c.isShared, c.host, c.goroutine, c.turn = lock, word, isShared, h, virtualGoroutine(), calls
-	if c.routine = h.runningRoutine(); c.routine != nil {
-		c.routine.awaited, c.routine.cases = lock, 0
+	if c.routine = r; r != nil {
+		r.awaited, r.cases = lock, 0
 	}
 	if mayBeAbandoned[hashOf(lock)] && c.isFutile() {
 		virtualClaim = nil // the message may need locks
@@ -71,6 +75,9 @@ func claimLock(lock *sync.Mutex, word *int32, isShared bool) {
 
 // A goroutine may unlock what another one has locked.
 func releaseLock(lock *sync.Mutex, isShared bool) {
+	if h := Own(); !isShared && h != nil && virtualOnWait != nil && !h.isInspected && h.isOutermostOwner(lock) {
+		h.peek(lock) // the mutex has guarded these changes, so they have no author
+	}
 	found, last, goroutine := -1, len(claims)-1, virtualGoroutine()
 	for i := last; i >= 0 && (found < 0 || claims[found].goroutine != goroutine); i-- {
 		if c := &claims[i]; c.lock == lock && c.isShared == isShared && (found < 0 || c.host == Own()) {

@@ -50,6 +50,7 @@ func (h *Host) showState() {
 }
 
 func (h *Host) show(s State) {
+	h.owners.lastSeen = ownedPartsOf(&s)
 	to := h.state
 	to.term, to.role, to.vote = C.uint64_t(s.Term), C.uint32_t(s.Role), C.uint32_t(s.Vote)
 	to.commit, to.applied = C.uint64_t(s.Commit), C.uint64_t(s.Applied)

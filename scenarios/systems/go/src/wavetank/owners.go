@@ -39,6 +39,7 @@ type routine struct {
 
 	place, home [3]uintptr // of its present wait, and of the last one that is known to be outside of a change
 	isUnsure    bool       // it has taken part in a change, and has not returned home yet
+	isAuthor    bool       // it has made that change itself, without a mutex that may be an owner
 }
 
 // The parts of a state.
@@ -58,6 +59,7 @@ type owningMutex struct {
 // Of one server.
 type owners struct {
 	looks, changes int
+	lastSeen       ownedParts    // also within a turn
 	ran            []*routine    // since the last look
 	released       []*sync.Mutex // since the last look
 	routines       []*routine    // these two have taken part in the last change of some part
@@ -109,8 +111,12 @@ func noteWait(cases, depth int) {
 	h := Own()
 	r := h.runningRoutine()
 	if r == nil {
+		if h != nil && h.isInspected {
+			h.noteWaitOfInspection()
+		}
 		return
 	}
+	h.noteAuthor(r)
 	if r.awaited = nil; r.isInKit {
 		return
 	}
@@ -204,6 +210,7 @@ func (h *Host) noteLook(changed [parts]bool, wasShown bool) (isUnsure bool) {
 	if hasChanged {
 		h.noteChange(changed)
 	}
+	hasOtherAuthor := false
 	for _, r := range o.ran {
 		isHome := r.hasEnded || r.isBetween || r.cases > 2 || r.cases > 0 && r.place == r.home
 		if !hasChanged && !r.isUnsure {
@@ -211,11 +218,13 @@ func (h *Host) noteLook(changed [parts]bool, wasShown bool) (isUnsure bool) {
 		}
 		if hasChanged && !isHome || r.isUnsure && wasShown {
 			isUnsure = true
+			hasOtherAuthor = hasOtherAuthor || r.isAuthor && !o.isOwner(&r.ownership)
 		}
 		r.isUnsure = hasChanged && !isHome
+		r.isAuthor = r.isAuthor && r.isUnsure
 	}
 	o.looks, o.ran, o.released = o.looks+1, o.ran[:0], o.released[:0]
-	return isUnsure && !o.hasSureOwner()
+	return hasOtherAuthor || isUnsure && !o.hasSureOwner()
 }
 
 func (h *Host) noteChange(changed [parts]bool) {
