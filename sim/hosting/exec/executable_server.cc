@@ -37,7 +37,6 @@ std::string shown_answer(std::string_view text) {
 ExecutableServer::ExecutableServer(wt_host* host, ExecutableRun& run, const std::string& command)
     : host_(host), run_(run), status_(run.plan.status, host->id, host->servers) {
     read_wall_clock();
-    make_folders_above_real_files();
     server_.start(command);
     if (!run.plan.client_command.empty()) client_.start(run.plan.client_command);
     // The processes first run in an event, where they can also stop.
@@ -61,21 +60,6 @@ std::unique_ptr<ServerLink> ExecutableServer::make_link() {
 ExecutableServer::~ExecutableServer() {
     if (host_->id == 1) run_.facts.last_lines = server_.last_lines();
     if (run_.last_to_answer == host_->id) run_.last_to_answer = 0;
-}
-
-// The folder /tmp is simulated, so it lacks those that lead to a real file in it. A runtime that
-// resolves a path looks at each of them.
-void ExecutableServer::make_folders_above_real_files() {
-    constexpr std::string_view kTemporary = "/tmp/";
-    for (const ReadablePath& path : run_.plan.readable) {
-        if (!path.seen_as.starts_with(kTemporary)) continue;
-        for (std::size_t end = kTemporary.size();
-             (end = path.seen_as.find('/', end + 1)) != std::string::npos;) {
-            const std::string folder = path.seen_as.substr(0, end);
-            ProcessHost::Call call{SYS_mkdir, {reinterpret_cast<long>(folder.c_str()), 0755}};
-            server_.call(call);
-        }
-    }
 }
 
 // A fault may have stepped it since the last event.

@@ -79,7 +79,6 @@ class ExecutableServer {
     };
 
     std::unique_ptr<ServerLink> make_link();
-    void make_folders_above_real_files();
     void read_wall_clock();
     void on_answer(uint64_t request, int kind, const ServerAnswer& answer);
     void on_value(const ServerAnswer& answer);

@@ -142,7 +142,8 @@ LinuxOptions LibraryServer::options_of_linux(const Node::Setup& setup) const {
             .election_timeout_max = setup.options.election_timeout_max,
             .syncs_cover_all_names = first.syncs_cover_all_names() || later.syncs_cover_all_names(),
             .keeps_addresses = !first.has_threads() || !later.has_threads(),
-            .socket_buffer_bytes = setup.socket_buffer_bytes};
+            .socket_buffer_bytes = setup.socket_buffer_bytes,
+            .real_paths = first.real_paths};
 }
 
 LibraryServer::~LibraryServer() {

@@ -51,6 +51,8 @@ class SystemLibrary {
     // For a system whose state comes from its output; otherwise null. Each state then counts as
     // spoken. This says whether its term and vote are durable once the disk has nothing left to do.
     bool (*claims_durability)(void* server) = nullptr;
+    // See LinuxOptions::real_paths.
+    std::vector<std::string> real_paths;
 
     // The functions for one start of a server. This object must outlive the result. A library with
     // threads gets new globals, and tells the trace of `world` what its threads do.

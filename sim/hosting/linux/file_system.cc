@@ -4,6 +4,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <filesystem>
+
 #include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/text.h"
@@ -142,6 +144,19 @@ void FileSystem::provide_usual_folders() {
                                        {"stdout", Device::Output},
                                        {"stderr", Device::Errors}}) {
         provide(devices, name, S_IFCHR | 0666, true).device = device;
+    }
+    for (const std::string& path : options_.real_paths) provide_folders_above(path);
+}
+
+void FileSystem::provide_folders_above(const std::string& path) {
+    Inode* folder = root_.get();
+    for (const std::string name : std::filesystem::path(path).relative_path().parent_path()) {
+        if (!S_ISDIR(folder->mode) || folder->source != Inode::Source::Server) return;
+        const auto found = folder->entries.find(name);
+        if (found == folder->entries.end() && folder == root_.get()) return;
+        folder = found != folder->entries.end()
+                     ? found->second.get()
+                     : &provide(*folder, name, S_IFDIR | 0755, folder->is_in_memory);
     }
 }
 

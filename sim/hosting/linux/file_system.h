@@ -94,6 +94,7 @@ class FileSystem {
         std::set<InodeRef> changed = {};  // before the next pause; their order has no effect
     };
     void provide_usual_folders();
+    void provide_folders_above(const std::string& path);
     void undo_paused_changes();
     static void show(const UnsyncedNames::Change& change);
     // Calls `visit` for all that the folder shows, also below it, with each one's folder and name.

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -109,6 +110,9 @@ struct LinuxOptions {
     bool keeps_addresses = false;
     // Of a TCP socket, in each direction, unless the server sets SO_SNDBUF or SO_RCVBUF.
     int64_t socket_buffer_bytes = 1 << 20;
+    // Real files that a process may read. A runtime that resolves such a path looks at each folder
+    // on the way, so the machine provides those that lie in a simulated one, such as /tmp.
+    std::span<const std::string> real_paths = {};
 
     int process() const { return kIdsOfLinux + static_cast<int>(server); }
 };

@@ -95,6 +95,14 @@ part_starts() {
     server dying 's/^    put_entry(0, 0, "");/*(volatile int*)0 = 0;/'
     refused 'SIGSEGV' --exec "./dying $words"
     is_silent_on 'NAME'
+    # The folders above a real file in the simulated /tmp need no working disk, and no crash loses them.
+    mkdir -p "$folder/deep/bin"
+    server "$folder/deep/bin/resolving" 's|^    id = (int)strtol|if (access("'"$folder"'/deep", F_OK) != 0) abort(); &|'
+    echo 'story: "A server starts while its disk fails." step { at: "500ms" crash { target { servers: 1 } cause: POWER_CUT } }
+        step { fail_disk { target { servers: 1 } write: true mend_after: "100ms" } may_be_idle: true }
+        step { restart { target { servers: 1 } } } duration: "1s"' >failing.textproto
+    ends 0 replay failing.textproto --seed 1 --narrate all --exec "$folder/deep/bin/resolving $words"
+    is_silent_on "creation of '$folder|SIGABRT"
 }
 
 part_patterns() {
