@@ -3,10 +3,10 @@
 
 #include <algorithm>
 #include <map>
-#include <random>
 #include <tuple>
 
 #include "core/discovery/udp.h"
+#include "core/process/entropy.h"
 
 namespace wavetank {
 namespace {
@@ -17,8 +17,7 @@ constexpr Duration kHopPatience = milliseconds(500);
 constexpr int kAttempts = 3;
 
 uint64_t random_id() {
-    std::random_device device;
-    return (uint64_t{device()} << 32 | device()) | 1;
+    return random_word() | 1;
 }
 
 // The reply to this question, if the datagram is one.

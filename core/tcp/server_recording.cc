@@ -1,8 +1,7 @@
 // Adds what only a real process has: chance, and signals.
 #include "core/tcp/server_recording.h"
 
-#include <random>
-
+#include "core/process/entropy.h"
 #include "core/recording/crash_guard.h"
 #include "core/recording/recording_file.h"
 
@@ -22,12 +21,11 @@ std::unique_ptr<ServerRecording> ServerRecording::begin(const Setup& setup,
 }
 
 ServerRecording::ServerRecording(const Setup& setup) {
-    std::random_device device;
     file_ = std::make_unique<RecordingFile>(
         RecordingFile::Setup{.folder = setup.folder,
                              .data = setup.data,
                              .bytes_max = setup.bytes_max,
-                             .id = uint64_t{device()} << 32 | device() | 1,
+                             .id = random_word() | 1,
                              .build = build_in_recordings(setup.build),
                              .log = setup.log});
     guard_ = std::make_unique<CrashGuard>(*file_);

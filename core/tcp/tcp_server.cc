@@ -8,13 +8,13 @@
 #include <atomic>
 #include <chrono>
 #include <filesystem>
-#include <random>
 
 #include "core/backup/claim.h"
 #include "core/base/check.h"
 #include "core/base/text.h"
 #include "core/env/backup_messages.h"
 #include "core/process/durable_file.h"
+#include "core/process/entropy.h"
 #include "core/recording/recorded_replica.h"
 #include "core/storage/files/lost_files.h"
 #include "core/tcp/acceptor.h"
@@ -37,11 +37,6 @@ constexpr uint64_t kRequestBytes = 256;
 // For so long after a request for a snapshot, a failure of the disk may be its result.
 constexpr Duration kAfterSnapshot = seconds(3);
 constexpr std::chrono::milliseconds kBetweenLooksForLostFiles{100};
-
-uint64_t random_seed() {
-    std::random_device device;
-    return uint64_t{device()} << 32 | device();
-}
 
 class RealServer final : public TcpServer, public Environment, public Acceptor::User {
  public:
@@ -251,7 +246,7 @@ RealServer::RealServer(Setup setup)
                         .clock_ahead = clock_.ahead(),
                         .setup = {.options = setup.options,
                                   .recovered = std::move(setup.recovered),
-                                  .seed = random_seed(),
+                                  .seed = random_word(),
                                   .sessions = sessions_}};
     recorded_ = std::make_unique<RecordedReplica>(*this, setup.recording, std::move(start),
                                                   std::move(setup.machine));
@@ -340,7 +335,7 @@ Result<bool> RealServer::run() {
 
 void RealServer::claim_store() {
     stop_if(claim(*store_, replica_->machine()));
-    const Result<Origin> origin = note_start(*store_, random_seed());
+    const Result<Origin> origin = note_start(*store_, random_word());
     if (!origin.ok()) return stop_if(origin.error());
     origin_ = origin.value();
 }

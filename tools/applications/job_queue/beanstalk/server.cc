@@ -7,8 +7,8 @@
 #include <boost/asio/signal_set.hpp>
 #include <chrono>
 #include <csignal>
-#include <random>
 
+#include "core/process/entropy.h"
 #include "core/tcp/client/text_listener.h"
 #include "tools/applications/job_queue/beanstalk/protocol.h"
 
@@ -42,8 +42,7 @@ class Server {
           timer_(loop.io()),
           signals_(loop.io(), SIGINT, SIGTERM),
           drain_signal_(loop.io(), SIGUSR1) {
-        std::random_device device;
-        front_.id = uint64_t{device()} << 32 | device();
+        front_.id = random_word();
         front_.settings = settings;
         front_.connections = [this] {
             return beanstalk::FrontEnd::Connections{.unserved = listener_.unserved(),
