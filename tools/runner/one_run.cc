@@ -157,6 +157,8 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
     } else if (time_of_new_process) {
         finding = compare_with_new_process(run, stop.event, digests, *time_of_new_process);
     }
+    // A server that runs unchanged owes no repetition: what differs has got past Wavetank's seal.
+    if (finding && run.setup.system.is_executable()) finding->kind = Finding::Kind::Doubt;
     if (!finding || (finding->verdict() != Verdict::Fail && record.verdict() == Verdict::Fail))
         return;
     record.findings.insert(record.findings.begin(), *std::move(finding));

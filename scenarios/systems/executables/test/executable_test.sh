@@ -21,6 +21,9 @@ part_example() {
     ends 0 run --swarm --seeds 1..8 -j 1 --exec "./good $words"
     ends 0 run power_cuts.textproto --check-determinism --details --exec "./good $words"
     says 'votes'
+    server unrepeatable 's/^    put_entry(0, 0, "");/& unsigned word; __asm__ volatile("rdrand %0" : "=r"(word) : : "cc"); usleep(word % 100000);/'
+    ends 2 run calm.textproto --check-determinism --exec "./unrepeatable $words"
+    says 'two runs of seed 1 differ'
     echo "story: 'The example.' executable { command: './good $words' }" >system.textproto
     ends 0 run --swarm --seed 1 --system system.textproto
     says 'write an adapter'
