@@ -72,10 +72,20 @@ Instant Client::now() {
     return owner_.world_.now();
 }
 
+// A real cluster refuses the clients of an earlier one. Here they go on, and may still repeat a
+// keep-alive. It must name no session, because the new cluster gives the same ids to other clients.
+void Client::transmit(ServerId to, const ClientRequest& request) {
+    if (request.request > last_for_old_cluster_)
+        return owner_.world_.request(position_, to, request);
+    ClientRequest outdated = request;
+    outdated.session = SessionId();
+    owner_.world_.request(position_, to, outdated);
+}
+
 void Client::send(ServerId to, const ClientRequest& request) {
     if (owner_.observer_ != nullptr) owner_.observer_->on_ask(position_, to, request);
     request_ = request.request;
-    owner_.world_.request(position_, to, request);
+    transmit(to, request);
 }
 
 // The observer learns where the request is meant to go, even if it is kept back.
@@ -88,7 +98,7 @@ void Client::send_in_turn(ServerId to, const ClientRequest& request, Duration pa
     if (!patient_->await_turn(request, {to, patience, give_up})) return;
     waits_at_ = to;
     breaks_ = breaks(to);
-    owner_.world_.request(position_, to, request);
+    transmit(to, request);
 }
 
 Instant Client::reply_deadline(Duration patience, Instant give_up) {
@@ -529,6 +539,13 @@ void Clients::run(bool running) {
     if (!running) return;
     for (const auto& client : clients_) {
         if (client) client->wake();
+    }
+}
+
+void Clients::forget_sessions() {
+    for (SharedSession& session : sessions_) session.lost(session.id());
+    for (const auto& client : clients_) {
+        if (client) client->on_new_cluster();
     }
 }
 

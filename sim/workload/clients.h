@@ -105,6 +105,7 @@ class Client final : public ClientTransport, private PatientLane::Host {
     // True if it will draw another operation.
     bool may_draw() const;
     uint64_t sessions_expired() const { return session_.expired(); }
+    void on_new_cluster() { last_for_old_cluster_ = request_; }
 
     // --- ClientTransport ---
     Instant now() override;
@@ -123,6 +124,7 @@ class Client final : public ClientTransport, private PatientLane::Host {
     void refuse(ReplyStatus status, ServerId leader) override;
     void ask_status(ServerId server, bool is_overdue) override;
 
+    void transmit(ServerId to, const ClientRequest& request);
     // Grows with each event that would break a real connection to `server`.
     uint64_t breaks(ServerId server) const;
     void live();
@@ -172,10 +174,11 @@ class Client final : public ClientTransport, private PatientLane::Host {
     uint64_t operations_ = 0;  // drawn operations
     uint64_t invoked_ = 0;     // drawn and extra operations
     std::string command_before_;
-    uint64_t request_ = 0;      // the number of the last one
-    Instant asked_at_;          // for that request, the last time
-    uint64_t answered_in_ = 0;  // the event in which a server sent the answer to it
-    Duration patience_;         // see Extra; zero after the first wait
+    uint64_t last_for_old_cluster_ = 0;  // the number of a request
+    uint64_t request_ = 0;               // the number of the last one
+    Instant asked_at_;                   // for that request, the last time
+    uint64_t answered_in_ = 0;           // the event in which a server sent the answer to it
+    Duration patience_;                  // see Extra; zero after the first wait
     Attempt attempt_;
     bool had_no_effect_ = false;  // said of each call of the last operation
     std::optional<PatientLane> patient_;
@@ -231,9 +234,7 @@ class Clients final : public ClientPort {
     void run(bool running);
     bool running() const { return running_; }
     // The clients start again, as they must for a new cluster. Requires quiet().
-    void forget_sessions() {
-        for (SharedSession& session : sessions_) session.lost(session.id());
-    }
+    void forget_sessions();
     // A command for an extra client: it puts `value`, or it is one of the application's commands.
     Call extra_command(const std::string& key, const std::string& value);
     // Invokes an operation at an extra client that is free. Returns false if there is none.
