@@ -70,20 +70,26 @@ func (b onBolt) show(err error, c change) error {
 
 func (b onBolt) StoreLog(entry *raft.Log) error { return b.StoreLogs([]*raft.Log{entry}) }
 
+// A commit whose last sync fails is visible in Bolt all the same. The server stops, because Look could not follow that.
+func (b onBolt) commit(err error, c change) error {
+	check(err)
+	return b.show(nil, c)
+}
+
 func (b onBolt) StoreLogs(entries []*raft.Log) error {
-	return b.show(b.BoltStore.StoreLogs(entries), change{Logs: entries})
+	return b.commit(b.BoltStore.StoreLogs(entries), change{Logs: entries})
 }
 
 func (b onBolt) DeleteRange(min, max uint64) error {
-	return b.show(b.BoltStore.DeleteRange(min, max), change{Min: min, Max: max})
+	return b.commit(b.BoltStore.DeleteRange(min, max), change{Min: min, Max: max})
 }
 
 func (b onBolt) Set(key, value []byte) error {
-	return b.show(b.BoltStore.Set(key, value), change{Key: string(key), Value: value})
+	return b.commit(b.BoltStore.Set(key, value), change{Key: string(key), Value: value})
 }
 
 func (b onBolt) SetUint64(key []byte, number uint64) error {
-	return b.show(b.BoltStore.SetUint64(key, number), change{Key: string(key), Number: number})
+	return b.commit(b.BoltStore.SetUint64(key, number), change{Key: string(key), Number: number})
 }
 
 type fileSink struct {

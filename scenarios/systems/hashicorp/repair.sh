@@ -8,7 +8,7 @@ mkdir -p "$1/$package"
 cp /usr/share/gocode/$package/*.go "$1/$package"
 cd "$1/$package"
 change() { # FILE PATTERN REPLACEMENT
-    [ "$(grep -c "$2" "$1")" -eq 1 ] || { echo "$1 of hashicorp/raft has not exactly one $2" >&2; exit 1; }
+    [ "$(grep -c "$2" "$1")" -eq 1 ] || { echo "$PWD/$1 has not exactly one $2" >&2; exit 1; }
     sed -i "s/$2/$3/" "$1"
 }
 
@@ -76,6 +76,7 @@ END
 # A leader takes no command from the beginning of a transfer until it steps down, or the transfer's time is up.
 change raft.go 'go r.leadershipTransfer(' 'r.setLeadershipTransferInProgress(true); &'
 change raft.go '^func (r \*Raft) setupLeaderState.*' '& r.setLeadershipTransferInProgress(false)'
+change raft.go '^func (r \*Raft) leadershipTransfer.*' '& defer r.setLeadershipTransferInProgress(false)'
 change raft.go 'err = fmt.Errorf("failed to make TimeoutNow.*' '& } else { <-stopCh'
 # Thesis 6.4: only the answer to a heartbeat that was sent after a read began confirms the leader.
 change future.go 'votes      int' '&; began time.Time'
@@ -117,3 +118,13 @@ func syncFolder(path string) {
 	}
 }
 END
+# That store does not take a snapshot that it cannot read for one that is missing.
+change file_snapshot.go 'f.logger.Warn("failed to read metadata"' 'if !os.IsNotExist(err) { return nil, err }; &'
+
+# Bolt syncs the file that it opens, whose last commit may be only in the page cache. Only the variant "bolt" needs it.
+bolt=/usr/share/gocode/src/github.com/boltdb/bolt
+[ -d $bolt ] || exit 0
+mkdir -p ../../boltdb/bolt
+cd ../../boltdb/bolt
+cp $bolt/*.go .
+change db.go 'db.ops.writeAt = db.file.WriteAt' '&; if err := db.file.Sync(); err != nil { return nil, err }'
