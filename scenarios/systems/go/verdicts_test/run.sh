@@ -43,7 +43,9 @@ says 'may never end' && says 'main.go:[0-9]+'
 # No owner hides the state for ever.
 echo 'story: "x" clients { count: 0 } duration: "3s" liveness { owed: false }
     step { at: "2.9s" expect { metric: TERM min: 500 } }' >shown.textproto
-for habit in busy_owners idle_owner; do HABIT=$habit ends 0 run shown.textproto --system ./mine.so --seed 1; done
+for habit in busy_owners idle_owner owners_in_turns; do
+    HABIT=$habit ends 0 run shown.textproto --system ./mine.so --seed 1
+done
 gives computes 0
 BUG=yes gives computes 2 && says 'main.go:[0-9]+'
 BUG=yes gives counts 1 && says 'election safety'

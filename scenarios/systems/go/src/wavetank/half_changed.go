@@ -14,6 +14,7 @@ var JudgeDuringSyncs bool
 // What a library tells its users must be true at any time. Its own variables need not.
 func (h *Host) mayBeHalfChanged(hasChanged bool) bool {
 	_, watches := h.server.(Watcher)
+	h.owners.beginLook(hasChanged)
 	isLocked, isBusy := h.markClaimsBesideSync(hasChanged), h.hasBusyOwner()
 	return isLocked || isBusy || h.lockedSyncs > 0 || len(h.holdUps.held) > 0 && !(watches && ShowsOnlyApplied)
 }

@@ -67,6 +67,8 @@ type owners struct {
 	changesOfPart  [parts]int
 	longestRow     [parts]int // of changes in which anybody has taken part
 	rowOfOwner     [parts]int // the same for the owners of the whole state
+	hideSince      int64      // since when one or another has hidden the same state; 0 if none does
+	hideNow        bool       // at this look
 }
 
 const (
@@ -324,12 +326,26 @@ func (of *ownership) row() int {
 }
 
 // The kit may be wrong about an owner, which then must not hide the state for ever. It trusts an owner for longer if
-// that has taken part in more changes.
+// that has taken part in more changes. Owners that hide the same state in turns share that time.
 func (h *Host) stillHides(owner *ownership) bool {
 	if owner.hidesSince == 0 {
 		owner.hidesSince = turnTime
 	}
-	return h.waitsFor(owner.hidesSince, int64(1+owner.row())*scaled(h.ElectionTimeoutMin))
+	o := &h.owners
+	if o.hideSince == 0 {
+		o.hideSince = turnTime
+	}
+	hides := h.waitsFor(least(owner.hidesSince, o.hideSince), int64(1+owner.row())*scaled(h.ElectionTimeoutMin))
+	o.hideNow = o.hideNow || hides
+	return hides
+}
+
+// Before the owners are asked whether they hide the state.
+func (o *owners) beginLook(hasChanged bool) {
+	if hasChanged || !o.hideNow {
+		o.hideSince = 0
+	}
+	o.hideNow = false
 }
 
 // Whether a sync is under way, or `since` is less than this time ago, or the end of one of the first syncs after it.
