@@ -99,6 +99,12 @@ std::string event_in_words(const OneRun& run, uint64_t event) {
     return words_of_event(event, std::move(words));
 }
 
+// False if Wavetank may fail to repeat a correct program: something can get past the seal of an
+// executable, and a runtime that all servers share, as that of Go, keeps its globals between runs.
+bool owes_repetition(const SystemSetup& system) {
+    return !system.is_executable() && system.exports.own_clocks;
+}
+
 Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord& second,
                      std::optional<uint64_t> event) {
     Finding finding{.oracle = std::string(kDeterminismRule)};
@@ -107,10 +113,12 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
                                   first.events, second.events);
     if (run.setup.system.is_executable()) {
         finding.message += "; does the server execute rdrand, or list a real folder that changes?";
+    } else if (!owes_repetition(run.setup.system)) {
+        finding.message +=
+            "; does the library use addresses, or fill a global cache outside init()?";
     } else if (!run.setup.system.empty()) {
         finding.message +=
-            "; does the library use addresses, memory that it has not set, real threads, files, "
-            "or globals that outlive a run, as those of Go do?";
+            "; does the library use addresses, memory that it has not set, real threads, or files?";
     } else if (runs_application(run.setup)) {
         finding.message += "; the application is not deterministic";
     }
@@ -124,13 +132,6 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
         fmt::format("; the first event that differs is {}\nonce:  {}\nagain: {}", *event,
                     event_in_words(run, *event), event_in_words(run, *event));
     return finding;
-}
-
-// Goroutines are held up at locks, also at that of a cache which only the first run of a process
-// fills. So a correct library may have one run that differs from all later ones.
-bool only_first_run_differs(const OneRun& run, const StopAt& stop, const RunRecord& second) {
-    return run.setup.hold_ups &&
-           encode_record(run_watched(run, {}, stop).record) == encode_record(second);
 }
 
 // Repeats the run and compares it with the first one.
@@ -147,18 +148,10 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
     std::optional<Finding> finding;
     if (event || encode_record(record) != encode_record(second.record)) {
         finding = not_the_same(run, record, second.record, event);
-        if (only_first_run_differs(run, stop, second.record)) {
-            finding->kind = Finding::Kind::Doubt;
-            finding->message =
-                "the first run of this seed differs from the next two, which agree; a goroutine "
-                "may have been held up while it filled a cache that outlives a run. Fill it in "
-                "init()";
-        }
     } else if (time_of_new_process) {
         finding = compare_with_new_process(run, stop.event, digests, *time_of_new_process);
     }
-    // A server that runs unchanged owes no repetition: what differs has got past Wavetank's seal.
-    if (finding && run.setup.system.is_executable()) finding->kind = Finding::Kind::Doubt;
+    if (finding && !owes_repetition(run.setup.system)) finding->kind = Finding::Kind::Doubt;
     if (!finding || (finding->verdict() != Verdict::Fail && record.verdict() == Verdict::Fail))
         return;
     record.findings.insert(record.findings.begin(), *std::move(finding));

@@ -57,7 +57,7 @@ is_silent_on 'is held up'
 sed 's/100%/0%/' held.textproto >none.textproto
 ends 2 run none.textproto --system "$library" --seed 1 && says 'no goroutine was held up'
 TYPO=e ends 2 run held.textproto --system "$library" --seed 1 && says 'no goroutine was held up.*HoldUpPackages'
-HABIT=cache ends 2 run held.textproto --system "$library" --seed 1 --check-determinism && says 'first run of this seed'
+HABIT=cache ends 2 run held.textproto --system "$library" --seed 1 --check-determinism && says 'two runs of seed 1 differ'
 HABIT=wrong_entry ends 2 run calm.textproto --system "$library" --seed 1 && says 'method Entry of the server'
 HABIT=wrong_order ends 2 run calm.textproto --system "$library" --seed 1 && says 'method Order of the server'
 HABIT=own_entry ends 0 run calm.textproto --system "$library" --seed 1

@@ -54,6 +54,7 @@ for habit in nobody logger listener; do
     LOOK_LOCKS=yes gives $habit 2 && says 'no single mutex or goroutine'
 done
 
+gives remembers 2 && says 'two runs of seed 1 differ'
 gives registers 2 && says 'registers a name in a global table'
 BUG=yes gives foreign_cache 1 && says 'election safety'
 gives foreign_state 0
