@@ -39,7 +39,7 @@ if [[ $1 == etcd ]]; then
     shows_bug repeated_read 20 'linearizability: .* returned "old"'
     shows_bug removed_leader 10 'there is no leader'
     shows_bug lost_commit 10 'no leader 5s after'
-    shows_bug ignored_candidate 60 'there is no leader'
+    shows_bug ignored_candidate 60 'waited 30s for leaders'
     ends 0 run "$here/$adapter/hung_voter.textproto" --system ./ext4.so --seeds 1..10 --jobs 1
 else
     shows_bug hung_leader 20 'waits for a stalled disk'
