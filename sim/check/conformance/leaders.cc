@@ -143,22 +143,22 @@ void LeaderOracle::judge_recipient(const ServerShadow& from, const Leader& leade
 
 void LeaderOracle::on_match(const ServerShadow& server, const ServerShadow& known, LogIndex match) {
     Leader& leader = leaders_[server];
-    if (!leader.term) return;
-    const Peer& peer = leader.peers[known.position];
-    // It begins anew with a peer that has no vote, or had none when it answered.
-    const bool begins_anew =
-        !match && (!known.disk.hard_state.joined || known.disk.hard_state.unproven ||
-                   known.lost_acknowledged(leader.term, peer.match));
+    if (leader.term) leader.match = Match{known.position, match};
+}
+
+// The leader begins anew with a peer whose answer newly says that it has no vote. That answer may
+// be late, which the leader cannot know if the peer was removed and added again meanwhile.
+void LeaderOracle::judge_lower_match(const ServerStep& step, const Leader& leader,
+                                     const Match& before) {
+    const ServerId id = shadow_.servers()[before.position].id;
+    const LogIndex match = leader.peers[before.position].match;
     // A removed peer may have been added again in this turn, whose write is not known yet.
-    const bool removed =
-        !match && !shadow_.tree[leader.configuration].configuration.contains(known.id);
-    if (match < peer.match && !begins_anew && !removed) {
-        findings_.report(
-            kLeaderWork,
-            "server {}, leader of term {}, lowers the match index of server {} from {} to {}",
-            server.id, leader.term, known.id, peer.match, match);
-    }
-    leader.match = Match{known.position, match};
+    const bool removed = !shadow_.tree[leader.configuration].configuration.contains(id);
+    if (!match && (leader.hears_of_loss || removed)) return;
+    findings_.report(
+        kLeaderWork,
+        "server {}, leader of term {}, lowers the match index of server {} from {} to {}",
+        step.server.id, leader.term, id, before.index, match);
 }
 
 void LeaderOracle::begin_term(const ServerStep& step, Leader& leader) {
@@ -531,6 +531,7 @@ inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
     leader.hears_of_loss = false;
     if (leader.leases_end && has_committed(step, leader)) leader.leases_end.reset();
     if (leader.leases_end && step.woken()) leader.news = true;
+    std::optional<Match> lowered_from;
     if (const std::optional<Match> match = std::exchange(leader.match, std::nullopt)) {
         const std::size_t position = match->position;
         Peer& peer = leader.peers[position];
@@ -547,10 +548,13 @@ inline void LeaderOracle::take_answers(const ServerStep& step, Leader& leader) {
             if (is_useful_news(step, peer.match, match->index, limit * 4))
                 peer.kept_up = step.server.memory.local_time;
         }
+        if (match->index < peer.match) lowered_from = Match{position, peer.match};
         peer.match = match->index;
     }
     if (const auto* entries = step.received<AppendEntriesReply>()) {
-        if (take_vote(step, leader, *entries)) return;
+        const bool only_vote = take_vote(step, leader, *entries);
+        if (lowered_from) judge_lower_match(step, leader, *lowered_from);
+        if (only_vote) return;
         const LogIndex match = entries->success ? entries->match_index : LogIndex();
         take_answer(step, leader,
                     {entries->term, entries->epoch, match, entries->round, entries->only_term()});

@@ -180,6 +180,7 @@ class LeaderOracle {
     // True if this voter may lead after `server`: it has a vote, and its priority is not zero.
     bool can_succeed(const ServerShadow& server, const Leader& leader, ServerId id) const;
     void judge_recipient(const ServerShadow& from, const Leader& leader, ServerId to);
+    void judge_lower_match(const ServerStep& step, const Leader& leader, const Match& before);
     // The server leads before the step or after it.
     void follow(const ServerStep& step, Leader& leader);
     WAVETANK_RARE void begin_term(const ServerStep& step, Leader& leader);
