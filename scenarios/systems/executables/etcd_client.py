@@ -16,11 +16,13 @@ def answer_to(verb: str, key: str, *values: str) -> str:
         server.connect()
     except OSError:
         return "NOTLEADER"  # Nothing was sent, so the operation has surely had no effect.
-    query = "quorum=true" if verb == "GET" else f"value={values[-1]}"
-    if verb == "CAS":
-        query += f"&prevValue={values[0]}"
     try:
-        server.request("GET" if verb == "GET" else "PUT", f"/v2/keys/{key}?{query}")
+        if verb == "GET":
+            server.request("GET", f"/v2/keys/{key}?quorum=true")
+        else:
+            # Values go into the body, because etcd drops a connection whose URL has over 4 kB.
+            form = f"value={values[-1]}" + (f"&prevValue={values[0]}" if verb == "CAS" else "")
+            server.request("PUT", f"/v2/keys/{key}", form, {"Content-Type": "application/x-www-form-urlencoded"})
         body = json.load(server.getresponse())
     except (OSError, http.client.HTTPException, ValueError):
         return "UNKNOWN"

@@ -143,6 +143,9 @@ void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer&
         wt_log(host_, ("[an answer that is not understood] " + answers.example).c_str());
     } else {
         ++run_.facts.refusals;
+        // The client gets no reply to a write then, so only this line tells that there was one.
+        if (answer.kind == Kind::Unknown && kind != WT_READ)
+            wt_log(host_, "[answers that the outcome of a write is unknown]");
     }
     // A read has no effect in any case, so its client may ask another server at once.
     if (answer.kind == Kind::Refused || kind == WT_READ)

@@ -65,6 +65,10 @@ part_bugs() {
     server only_writes 's/^    if (role != LEADER) {/if (*command == 67) { add(\&links[link].unsent, "WHAT\\n"); return; } &/'
     ends 0 run calm.textproto --exec "./only_writes $words"
     says 'does not answer compare-and-set.*WHAT'
+    # It never knows what has become of a write, which the story must tell.
+    server doubting 's/^    if (role != LEADER) {/if (servers == 1 \&\& *command == 80) { add(\&links[link].unsent, "UNKNOWN\\n"); return; } &/'
+    ends 1 run calm.textproto --set servers=1 --exec "./doubting $words"
+    says 'outcome of a write is unknown'
 }
 
 # refused MESSAGE OPTIONS...: the trial run ends the command.
