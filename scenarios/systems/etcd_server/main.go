@@ -14,6 +14,7 @@ import (
 	"time"
 	"wavetank"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"go.etcd.io/etcd/etcdserver"
 	"go.etcd.io/etcd/etcdserver/api/etcdhttp"
 	"go.etcd.io/etcd/etcdserver/api/membership"
@@ -54,7 +55,7 @@ const serversMax = 64
 
 func init() {
 	wavetank.Start = start
-	wavetank.BeginRun = func() { newestMembers, hasSaved, wal.SegmentSizeBytes = members{}, map[int]bool{}, 0 }
+	wavetank.BeginRun = beginRun
 	wavetank.ElectionTimeoutMin = electionTimeout
 	wavetank.ReplacesUselessLeaders, wavetank.CompletesOrders = true, true
 	wavetank.JudgeDuringSyncs, wavetank.ExactFolderSyncs = true, syncing == ""
@@ -62,6 +63,17 @@ func init() {
 	wavetank.NoOldIDs = true // etcd remembers a removed member for ever
 	globalRand.rand = rand.New(wavetank.Random{})
 	runtime.Gosched() // a global logger of etcd starts a ticker, which must not belong to the first run
+}
+
+// etcd looks at the clock when it first makes a histogram with labels, and when it first logs the cluster's version.
+// Each run must do that anew, or a seed would not repeat in one process.
+func beginRun() {
+	newestMembers, hasSaved, wal.SegmentSizeBytes, clusterVersion = members{}, map[int]bool{}, 0, nil
+	for _, metric := range *field[map[uint64]prometheus.Collector](prometheus.DefaultRegisterer, "collectorsByID") {
+		if histograms, ok := metric.(*prometheus.HistogramVec); ok {
+			histograms.Reset()
+		}
+	}
 }
 
 func main() {}

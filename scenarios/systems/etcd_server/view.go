@@ -23,6 +23,9 @@ var globalRand *struct {
 	rand  *rand.Rand
 }
 
+//go:linkname clusterVersion go.etcd.io/etcd/etcdserver/api.curVersion
+var clusterVersion unsafe.Pointer //wavetank:shared
+
 type view struct {
 	raw      *raft.RawNode
 	log      *[]raftpb.Entry // the first one stands for those that were compacted
