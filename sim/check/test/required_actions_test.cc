@@ -61,12 +61,14 @@ class Liar final : public Observer {
     }
     void on_match(ServerId leader, ServerId peer, LogIndex match) override {
         oracles_.on_match(leader, peer, match);
+        if (shows_match) match = shows_match(match);
         if (!hides_matches) required_.on_match(shadow(leader), shadow(peer), match);
     }
     void on_durable(ServerId server, WriteId upto) override { oracles_.on_durable(server, upto); }
 
     Findings findings;
     std::function<void(Options&)> shows_options;  // changes what the oracles see of them
+    std::function<LogIndex(LogIndex)> shows_match;
     bool hides_entries = false;
     bool hides_matches = false;
 
@@ -454,6 +456,18 @@ TEST(RequiredActions, LeadersCommitAndReplicate) {
     for (int i = 0; i < 1000 && liar.findings.empty(); ++i) cluster.run(1);
     EXPECT_NE(all_words(liar.findings).find("but sends nothing more to server"), std::string::npos)
         << all_words(liar.findings);
+}
+
+TEST(RequiredActions, AMatchIndexFallsOnlyWhenThePeerHasNoVote) {
+    for (const LogIndex lower : {LogIndex(), LogIndex(1)}) {
+        Liar liar(cluster_with(3, 3), nullptr);
+        liar.shows_match = [lower, answers = 0](LogIndex match) mutable {
+            return match > LogIndex(2) && ++answers == 10 ? lower : match;
+        };
+        RandomCluster cluster(cluster_with(3, 3), tight_options(), 1, {}, liar);
+        for (int i = 0; i < 3000 && liar.findings.empty(); ++i) cluster.run(1);
+        EXPECT_THAT(all_words(liar.findings), testing::HasSubstr("lowers the match index"));
+    }
 }
 
 // What `liar` finds while the members of five servers change.
