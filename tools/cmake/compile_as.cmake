@@ -23,10 +23,11 @@ if(PROJECT_IS_TOP_LEVEL AND CCACHE AND NOT WAVETANK_SANITIZE AND NOT CMAKE_CXX_F
     find_program(WAVETANK_TEST_COMPILER clang++-22 DOC "Compiles the tests; OFF leaves them to g++")
     set(test_compiler ${WAVETANK_TEST_COMPILER})
 endif()
+# Further arguments go before the compiler's command.
 function(wavetank_use_test_compiler target)
     if(test_compiler)
         set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER
-            env CCACHE_COMPILER=${test_compiler} ${CMAKE_CXX_COMPILER_LAUNCHER})
+            ${ARGN} env CCACHE_COMPILER=${test_compiler} ${CMAKE_CXX_COMPILER_LAUNCHER})
         target_compile_options(${target} PRIVATE
             ${WAVETANK_USE_GCC_LIBRARY} -Qunused-arguments -gdwarf-4 -g1 -fpch-instantiate-templates
             "SHELL:-Xclang -fno-pch-timestamp")
@@ -63,7 +64,7 @@ if(WAVETANK_PRECOMPILE)
         wavetank_precompiled(test_asio -O0 ${test_headers} ${asio_header})
         foreach(header wavetank_precompiled_test wavetank_precompiled_test_asio)
             target_link_libraries(${header} PRIVATE GTest::gmock)
-            wavetank_use_test_compiler(${header})
+            wavetank_use_test_compiler(${header} ${CMAKE_CURRENT_LIST_DIR}/without_old_output)
         endforeach()
     endif()
 endif()
