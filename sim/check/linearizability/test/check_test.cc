@@ -287,6 +287,24 @@ HistoryWriter hard_history(uint64_t clients, uint64_t rounds) {
     return h;
 }
 
+// Clients of a cluster that is down go on, each from the value that it has tried to write.
+TEST(Linearizability, ManyCompareAndSetsThatNobodySees) {
+    HistoryWriter h;
+    for (int i = 0; i < 40; ++i) {
+        const std::string value = std::to_string(i);
+        h.info(h.put(1, value));
+        h.info(h.cas(1, value, value + "a"));
+        h.info(h.cas(1, value + "a", value + "b"));
+    }
+    const std::size_t read = h.get(1);
+    h.ok(h.put(2, "first"));
+    h.ok(h.get(2), "39b");
+    h.ok(read, "38a");
+    h.not_ok(h.cas(1, "0", "never"));
+    EXPECT_EQ(check_linearizability(h.operations(), {100'000, 1U << 24}).verdict,
+              Linearizability::Ok);
+}
+
 TEST(Linearizability, ExhaustedBudgetIsUnknown) {
     const HistoryWriter h = hard_history(12, 4);
     const LinearizabilityReport report = check_linearizability(h.operations(), {20'000, 1U << 24});
