@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <sstream>
 
 #include "core/base/sometimes.h"
 #include "core/base/text.h"
@@ -105,6 +106,15 @@ bool owes_repetition(const SystemSetup& system) {
     return !system.is_executable() && system.exports.own_clocks;
 }
 
+std::string first_difference(const RunRecord& first, const RunRecord& second) {
+    std::istringstream once(record_to_json(first, {}));
+    std::istringstream again(record_to_json(second, {}));
+    for (std::string one, other; std::getline(once, one) && std::getline(again, other);) {
+        if (one != other) return fmt::format("\nonce:  {}\nagain: {}", one, other);
+    }
+    return "";
+}
+
 Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord& second,
                      std::optional<uint64_t> event) {
     Finding finding{.oracle = std::string(kDeterminismRule)};
@@ -123,7 +133,8 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
         finding.message += "; the application is not deterministic";
     }
     if (!event) {
-        finding.message += "; no event differs, so the records do (what was counted or found)";
+        finding.message += "; no event differs, but what was counted or found does" +
+                           first_difference(first, second);
         return finding;
     }
     finding.event = *event;
