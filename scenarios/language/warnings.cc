@@ -154,7 +154,7 @@ Duration fastest_operation(const Setup& setup, const std::vector<PossibleLeader>
 void warn_of_clients(const Setup& setup, Duration operation, std::vector<std::string>* warnings) {
     const WorkloadSetup& clients = setup.workload;
     // A patient client waits for as long as it gets the status of its server in time.
-    const Duration silence = clients.patient && setup.system.can().shows_core
+    const Duration silence = clients.patient && setup.system.can().shows_leader
                                  ? median_time(setup.client_network.latency) * 2
                                  : operation;
     const auto too_short = [&](const char* effect, const char* field, Duration timeout) {

@@ -28,7 +28,7 @@ constexpr Instant kEndOfTime = Instant{} + kRunMax * 2;
 
 // A patient client asks for the status of servers, and trusts a leader to step down when it must.
 Setup with_possible_clients(Setup setup) {
-    setup.workload.patient &= setup.system.can().shows_core;
+    setup.workload.patient &= setup.system.can().shows_leader;
     return setup;
 }
 

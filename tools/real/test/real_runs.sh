@@ -138,6 +138,11 @@ verdicts() {
     scenario fleeting 'servers: 1' 'step { when { joint: true } within: "1ms" }'
     ends 2 fleeting.textproto
     says 'between two looks'
+    # If the client repeated its slow writes, their copies would fill the link for minutes.
+    scenario patient 'servers: 1' 'client_network { bytes_per_second: 20000 queue_bytes_max: 64 MiB }' \
+        'clients { count: 1 value_bytes: 16000 mix { put: 1 } request_timeout: "400ms" operation_timeout: "1m" }' \
+        'step { when { operations_ok: 7 } within: "40s" }'
+    ends 0 patient.textproto
 }
 
 # The survivor has entries that were never committed, and lacks some that were.
