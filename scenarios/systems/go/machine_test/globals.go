@@ -1,4 +1,4 @@
-// Each case changes a global variable, and then crashes.
+// Each case changes a global variable. All but the first then crash.
 package main
 
 import (
@@ -33,6 +33,13 @@ func crashesAfter(change func(host *wavetank.Host)) func(*wavetank.Host) {
 }
 
 func init() {
+	cases["two_globals"] = func(*wavetank.Host) {
+		isBusy = true
+		for i := 0; i < 100; i++ {
+			time.Sleep(time.Millisecond)
+		}
+		table["mine"].term += len(table)
+	}
 	cases["global_table"] = crashesAfter(func(*wavetank.Host) { table["mine"].term += len(table) })
 	cases["global_for_a_while"] = crashesAfter(func(*wavetank.Host) {
 		if !isBusy {

@@ -46,6 +46,7 @@ for fault in 'fail_disk { target { servers: 2 } sync: true' 'fail_disk { target 
     done
 done
 gives exits 1 1 && says 'os.Exit.1. after: .*for no reason'
+gives two_globals 0 1 && says 'change the global variable isBusy'
 gives global_table 2 1 && says 'change the global variable table .globals.go.*a bug'
 gives global_for_a_while 2 1 && says 'change the global variable isBusy'
 gives global_mutex 2 1 && says 'waits for the mutex of the global variable fileMutex'

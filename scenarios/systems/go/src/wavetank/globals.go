@@ -22,14 +22,14 @@ type global struct {
 
 	foreignPackage string // its import path, unless it is the user's own
 	changes        int    // in this run
-	isState        bool   // it has changed too often for a table that is filled on first use
 }
 
 var (
 	globals       []*global
 	knowsContents bool
 	valuesHashed  uint64
-	nextWatch     uint64 // a turn
+	nextWatch     uint64  // a turn
+	firstState    *global // each later run names it too, so that a seed gives the same result when it is repeated
 )
 
 // AddGlobal is called by code that build.sh generates.
@@ -84,18 +84,21 @@ func watchGlobals() {
 	if SharesGlobals || !knowsContents || hasRemark(separateGlobals) {
 		return
 	}
-	for _, g := range globals {
-		if !g.isRead || !g.holdsState() {
-			continue
+	for i := 0; i < len(globals) && firstState == nil; i++ {
+		if globals[i].isRead && globals[i].holdsState() {
+			firstState = globals[i]
 		}
-		name, mark := g.name, "mark it with //wavetank:shared"
-		if g.foreignPackage != "" {
-			name, mark = name+" of "+g.foreignPackage, "write //wavetank:shares "+g.foreignPackage+" in your adapter"
-		}
-		Doubt(Check{separateGlobals, "the servers change the global variable " + name + ", which they share here. " +
-			"Move it into the struct of a server. If sharing does no harm, " + mark})
+	}
+	g := firstState
+	if g == nil {
 		return
 	}
+	name, mark := g.name, "mark it with //wavetank:shared"
+	if g.foreignPackage != "" {
+		name, mark = name+" of "+g.foreignPackage, "write //wavetank:shares "+g.foreignPackage+" in your adapter"
+	}
+	Doubt(Check{separateGlobals, "the servers change the global variable " + name + ", which they share here. " +
+		"Move it into the struct of a server. If sharing does no harm, " + mark})
 }
 
 // Users cannot mark a variable of a foreign package. So one change is taken for its initialization.
@@ -104,8 +107,7 @@ func (g *global) holdsState() bool {
 		g.content, g.changes = content, g.changes+1
 	}
 	isChannel := g.value.Kind() == reflect.Chan && !g.value.IsNil()
-	g.isState = g.isState || g.changes > 1 || g.foreignPackage == "" && (g.changes > 0 || isChannel)
-	return g.isState
+	return g.changes > 1 || g.foreignPackage == "" && (g.changes > 0 || isChannel)
 }
 
 // How Prometheus, go-metrics, expvar, flag and database/sql refuse a name that their global table already has.
