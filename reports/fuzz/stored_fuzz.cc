@@ -36,7 +36,7 @@ void check_record(const Result<RunRecord>& record) {
     const Result<RunRecord> again = decode_record(bytes);
     CHECK(again.ok());
     CHECK(again.value().digest == record.value().digest);
-    CHECK(again.value().verdict == record.value().verdict);
+    CHECK(again.value().verdict() == record.value().verdict());
     check_reports({{.file = "file", .record = record.value()}});
 }
 
