@@ -178,12 +178,13 @@ bool Faults::ask_for(const MembersRequest& wanted) {
         return false;
     }
     trace({FaultEvent::ChangeMembers}, "membership change requested from", {*leader});
+    const Term term = world_.node(*leader).facts().term;  // it may crash during the request
     const uint64_t request =
         requests_.ask(*leader, RequestKind::ChangeMembers, encode(wanted), acting_step());
     if (request == 0) return false;
     const ClientReply* answer = world_.answer_to(request);
     const bool accepted = answer == nullptr || answer->status == ReplyStatus::Ok;
-    if (accepted) health_.asked_for(*leader, Configuration(wanted.members));
+    if (accepted) health_.asked_for(*leader, term, Configuration(wanted.members));
     return accepted;
 }
 

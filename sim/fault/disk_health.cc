@@ -87,17 +87,17 @@ bool DiskHealth::may_ask_for(const Configuration& members) const {
                                          [&](ServerId id) { return complete(id.value() - 1); });
 }
 
-bool DiskHealth::still_leads(const Asked& asked) const {
+// A leader that is gone may have sent an entry that is in no log yet.
+bool DiskHealth::may_come(const Asked& asked) const {
     const Node& node = world_.node(asked.leader);
-    if (!node.running()) return false;
-    const ServerFacts facts = node.facts();
-    return facts.leads() && facts.term == asked.term;
+    const bool still_leads =
+        node.running() && node.facts().leads() && node.facts().term == asked.term;
+    return still_leads || world_.has_members_under_way(asked.term);
 }
 
-void DiskHealth::asked_for(uint32_t leader, const Configuration& members) {
-    std::erase_if(asked_, [this](const Asked& asked) { return !still_leads(asked); });
-    const Node& node = world_.node(leader);
-    if (node.running()) asked_.push_back({leader, node.facts().term, members});
+void DiskHealth::asked_for(uint32_t leader, Term term, const Configuration& members) {
+    std::erase_if(asked_, [this](const Asked& asked) { return !may_come(asked); });
+    asked_.push_back({leader, term, members});
 }
 
 // At worst, only intact servers are removed, and only the others are added.
@@ -119,7 +119,7 @@ bool DiskHealth::may_lose(uint32_t position) const {
     }
     return within_limit_without(position) &&
            std::all_of(asked_.begin(), asked_.end(), [&](const Asked& asked) {
-               return !still_leads(asked) || bears(asked.members, position);
+               return !may_come(asked) || bears(asked.members, position);
            });
 }
 
@@ -136,7 +136,7 @@ bool DiskHealth::may_swap(uint32_t position) const {
     // (core/raft/no_vote.cc).
     const std::vector<ServerId>& voters = all.front().voters();
     const bool changes = std::any_of(asked_.begin(), asked_.end(), [&](const Asked& asked) {
-        return still_leads(asked) && asked.members.voters() != voters;
+        return may_come(asked) && asked.members.voters() != voters;
     });
     const auto same_two = [&](const Configuration& members) {
         return members.two_voters() && members.voters() == voters;

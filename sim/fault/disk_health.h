@@ -32,8 +32,8 @@ class DiskHealth {
     // To be called after a fault that may have damaged this disk.
     void tampered(uint32_t position) { tampered_[position] = world_.node(position).starts(); }
     // To be called when this leader has accepted a change to these members. They may be in force
-    // soon, as long as it leads.
-    void asked_for(uint32_t leader, const Configuration& members);
+    // soon, as long as it leads this term, or its messages can arrive.
+    void asked_for(uint32_t leader, Term term, const Configuration& members);
     // To be called when all disks are new.
     void forget() {
         asked_.clear();
@@ -85,10 +85,10 @@ class DiskHealth {
     bool counts(uint32_t position) const;
     bool bears(const Configuration& members, std::optional<uint32_t> without) const;
     bool within_limit_without(std::optional<uint32_t> without) const;
-    bool still_leads(const Asked& asked) const;
+    bool may_come(const Asked& asked) const;
 
     const World& world_;
-    std::vector<Asked> asked_;                       // of leaders that may still lead
+    std::vector<Asked> asked_;                       // those that may still come
     std::vector<std::optional<uint32_t>> tampered_;  // starts of the server by then
     std::vector<std::vector<Taken>> swapped_;        // by swaps since it was last complete
 };

@@ -26,6 +26,16 @@ class Slab {
     std::size_t taken() const { return places_ - free_.size(); }
     // The reference stays valid while other places are taken.
     Value& operator[](uint32_t number) { return blocks_[number / kBlock][number % kBlock]; }
+    // True if the value of a taken place passes `test`. It looks at all places.
+    template <class Test>
+    bool any_of(Test test) const {
+        std::vector<bool> is_free(places_);
+        for (const uint32_t number : free_) is_free[number] = true;
+        for (uint32_t number = 0; number < places_; ++number) {
+            if (!is_free[number] && test(blocks_[number / kBlock][number % kBlock])) return true;
+        }
+        return false;
+    }
 
  private:
     static constexpr uint32_t kBlock = 64;

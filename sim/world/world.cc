@@ -408,6 +408,21 @@ void World::send(uint32_t from, Send& send) {
     }
 }
 
+bool World::has_members_under_way(Term term) const {
+    const LogIndex committed = committed_configuration().index;
+    return peer_flights_.any_of([&](const PeerFlight& flight) {
+        const auto* append = std::get_if<AppendEntries>(&std::get<Recv>(flight.input).message);
+        if (append == nullptr) return false;
+        for (uint32_t i = 0; i < append->entries.size(); ++i) {
+            const Entry& entry = append->entries[i];
+            const bool is_open = append->entries.first_index().plus(i) > committed;
+            if (entry.kind == EntryKind::Configuration && entry.term == term && is_open)
+                return true;
+        }
+        return false;
+    });
+}
+
 void World::request(uint32_t client, ServerId to, const ClientRequest& request) {
     const Network::Direction direction{endpoint_of_client(client), to.value() - 1};
     digest_.add(request.request).add(request.session.value()).add(request.body.digest());

@@ -165,6 +165,8 @@ class World {
     MessageLoad under_way() const {
         return {peer_flights_.taken() + library_traffic_.messages, library_traffic_.bytes};
     }
+    // True if one of them has an uncommitted configuration of this term. Only for our own servers.
+    bool has_members_under_way(Term term) const;
     MessageLoad& library_traffic() { return library_traffic_; }
 
     // --- For nodes and clients ---
