@@ -22,7 +22,8 @@ def answer_to(verb: str, key: str, *values: str) -> str:
         else:
             # Values go into the body, because etcd drops a connection whose URL has over 4 kB.
             form = f"value={values[-1]}" + (f"&prevValue={values[0]}" if verb == "CAS" else "")
-            server.request("PUT", f"/v2/keys/{key}", form, {"Content-Type": "application/x-www-form-urlencoded"})
+            headers = {"Content-Type": "application/x-www-form-urlencoded"}
+            server.request("PUT", f"/v2/keys/{key}", form, headers)
         body = json.load(server.getresponse())
     except (OSError, http.client.HTTPException, ValueError):
         return "UNKNOWN"
