@@ -340,7 +340,10 @@ void BoundOracle::on_match(const ServerShadow& leader, const ServerShadow& peer,
     Stream& stream = streams_.of(leader, peer);
     if (stream.term == leader.memory.term) stream.match = std::max(stream.match, match);
     Peer& known = peer_of(leader, peer);
-    const bool arrives = known.match < known.snapshot && known.snapshot <= match;
+    const auto reaches = [&](LogIndex index) { return known.match < index && index <= match; };
+    // Older messages end a transfer, too, if they take the peer to the start of the leader's log.
+    const bool arrives =
+        reaches(known.snapshot) || (known.match < known.snapshot && reaches(leader.memory.base));
     known.match = match;
     known.answered = {shadow_.now, leader.memory.local_time};
     if (arrives || lately(leader, known.snapshot_moved, kStandstill)) known.loads = known.answered;
