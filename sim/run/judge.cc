@@ -98,6 +98,7 @@ void Judge::on_new_cluster(const Successor& successor) {
         return lineage_->on_new_real_cluster(successor, history_->operations(), world_->now());
     }
     client_duties_.forget_sessions();
+    client_rules_.forget_sessions();
     lineage_->on_new_cluster(successor, world_->now());
     Cluster cluster = cluster_of(setup_);
     cluster.initial = successor.snapshot.configuration;

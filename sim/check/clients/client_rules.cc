@@ -17,6 +17,7 @@ ClientRules::ClientRules(const Setup& setup)
       servers_(setup.servers),
       clients_(setup.clients),
       open_(clients_.size()),
+      last_for_old_cluster_(clients_.size()),
       tried_(clients_.size()) {}
 
 std::optional<std::string> ClientRules::on_request(uint64_t client, ServerId to,
@@ -33,6 +34,7 @@ std::optional<std::string> ClientRules::on_request(uint64_t client, ServerId to,
 std::optional<std::string> ClientRules::false_claim(uint64_t client,
                                                     const ClientRequest& request) const {
     if (client >= clients_.size() || request.unacknowledged == 0) return std::nullopt;
+    if (request.request <= last_for_old_cluster_[client]) return std::nullopt;
     uint64_t oldest = request.kind == RequestKind::Command ? request.sequence : UINT64_MAX;
     for (const Open& open : open_) {
         if (open.session == request.session) oldest = std::min(oldest, open.sequence);
@@ -42,6 +44,11 @@ std::optional<std::string> ClientRules::false_claim(uint64_t client,
         "client {} asks to keep the replies from command {} of session {} on, but it still waits "
         "for those from command {} on",
         client + 1, request.unacknowledged, request.session.value(), oldest);
+}
+
+void ClientRules::forget_sessions() {
+    std::ranges::fill(open_, Open());
+    std::ranges::transform(clients_, last_for_old_cluster_.begin(), &Asked::request);
 }
 
 std::optional<std::string> ClientRules::judge_first(uint64_t client, const ClientRequest& request) {

@@ -37,6 +37,8 @@ class ClientRules {
     std::optional<std::string> false_claim(uint64_t client, const ClientRequest& request) const;
     void on_reply(uint64_t client, const ClientReply& reply, Instant now);
     std::optional<std::string> on_complete(uint64_t client, bool ok, Instant invoked, Instant now);
+    // A new cluster gives out the same session ids again, so earlier requests do not refer to them.
+    void forget_sessions();
 
  private:
     // The newest request of a client.
@@ -62,8 +64,9 @@ class ClientRules {
     const Duration pause_max_;
     const uint32_t servers_;
     std::vector<Asked> clients_;
-    std::vector<Open> open_;                    // by client
-    std::vector<std::vector<ServerId>> tried_;  // by client, since its last successful operation
+    std::vector<Open> open_;                      // by client
+    std::vector<uint64_t> last_for_old_cluster_;  // by client: the number of a request
+    std::vector<std::vector<ServerId>> tried_;    // by client, since its last successful operation
 };
 
 }  // namespace wavetank
