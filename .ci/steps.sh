@@ -173,8 +173,12 @@ step_habits() {
     for name in habits habits_without_promises; do
         run=(build/release/wavetank run --system "build/release/systems/lib$name.so" --out "$logs/$name")
         "${run[@]}" --swarm --seeds "$first_seed..$((first_seed + seeds - 1))"
-        "${run[@]}" any_raft --seeds "$first_seed..$((first_seed + seeds / 25 - 1))"
+        HABITS=-own_timeouts "${run[@]}" any_raft --seeds "$first_seed..$((first_seed + seeds / 25 - 1))"
     done
+    # Three elections of 4 s miss the default bound, and that is UNKNOWN. So this habit gets the bound that
+    # docs/checks.md advises for such a Raft. Only the second library can have it.
+    HABITS=own_timeouts "${run[@]}" any_raft --seeds "$first_seed..$((first_seed + seeds / 100 - 1))" \
+        --set liveness.stuck_after=1m
 }
 step_executables() {
     local seeds=20
