@@ -186,6 +186,11 @@ void ExecutableServer::on_end(const Program& program) {
         client_.process.reset();
         return wt_stop(host_);
     }
+    if (program.may_lack_feature()) {
+        exit_as_unknown(fmt::format("{} asks for {}, which is not simulated, and then {}",
+                                    program.name(), end.refused, end.deed),
+                        program.last_lines());
+    }
     if (&program == &client_) exit_as_unknown(words, program.last_lines());
     exit_as_failure(kCrashRule, words, program.last_lines());
 }
@@ -223,8 +228,18 @@ void ExecutableServer::Program::on_line(std::string_view line, bool is_error, In
         exit_as_unknown(name() + " " + error->message);
 }
 
+void ExecutableServer::Program::on_doing_without(const std::string& feature) {
+    owner_.run_.needless_features[command_].insert(feature);
+}
+
+bool ExecutableServer::Program::may_lack_feature() const {
+    const std::string& refused = process->end()->refused;
+    return !refused.empty() && !owner_.run_.needless_features[command_].contains(refused);
+}
+
 void ExecutableServer::Program::start(const std::string& command) {
     constexpr int kIdsOfProcess = 10'000;
+    command_ = command;
     const uint32_t number = is_server_ ? 1 : 2;
     CommandLine line = command_line_of(command, *owner_.host_).value();
     // Maelstrom starts its nodes in the current directory, and they must flush their output.

@@ -36,6 +36,8 @@ struct ExecutableRun {
     // The kinds of operations that have lately got an answer that is not understood, each with the
     // number of operations that were done since.
     std::map<std::size_t, int> kinds_not_understood = {};
+    // By command: the features that its processes have asked for in vain, and have done without.
+    std::map<std::string, std::set<std::string>> needless_features = {};
 };
 
 // Each function that gets an event may end this process (run_exit.h).
@@ -63,9 +65,12 @@ class ExecutableServer {
         Duration wall_ahead() override;
         long call(Call& call) override;
         void on_line(std::string_view line, bool is_error, Instant at) override;
+        void on_doing_without(const std::string& feature) override;
 
         void start(const std::string& command);
         bool run() { return process && !process->end() && process->run(); }
+        // True if it has ended, and the cause may be a feature that the simulated Linux lacks.
+        bool may_lack_feature() const;
         std::string name() const;
         std::string last_lines() const;
         void forget_old_lines();
@@ -75,6 +80,7 @@ class ExecutableServer {
      private:
         ExecutableServer& owner_;
         bool is_server_;
+        std::string command_;
         std::deque<std::string> lines_;  // of the present event, and a few earlier ones
     };
 

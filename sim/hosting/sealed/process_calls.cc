@@ -12,6 +12,7 @@
 
 #include <cerrno>
 #include <span>
+#include <utility>
 
 #include "core/base/check.h"
 #include "sim/hosting/linux/sim_linux.h"
@@ -126,14 +127,14 @@ void ProcessCalls::end_process() {
 // Runtimes try these features, and then take another way. A program that needs one ends at once.
 long ProcessCalls::refuse(std::string feature, int error) {
     refused_ = std::move(feature);
-    refused_at_ = calls_;
+    network_calls_since_refusal_ = 0;
     return -error;
 }
 
-std::optional<std::string> ProcessCalls::recent_refusal() const {
-    constexpr uint64_t kCallsMax = 3;
-    if (refused_.empty() || calls_ - refused_at_ > kCallsMax) return std::nullopt;
-    return refused_;
+void ProcessCalls::note_network_call() {
+    constexpr int kCallsMax = 3;
+    if (!refused_.empty() && ++network_calls_since_refusal_ > kCallsMax)
+        host_.on_doing_without(std::exchange(refused_, {}));
 }
 
 void ProcessCalls::follow(const GuestNote& note, const char* bytes) {
@@ -176,7 +177,7 @@ long ProcessCalls::on_first_attempt(ProcessCall& call) {
     // A program that fails still closes its files, and may read some for its report.
     if (asked.number == SYS_bind || asked.number == SYS_connect || asked.number == SYS_listen ||
         asked.number == SYS_epoll_ctl || asked.number == SYS_epoll_pwait) {
-        ++calls_;
+        note_network_call();
     }
     if (!shape_of(asked.number, asked.arguments[1]).is_known)
         return not_simulated_by_name(call, program_);

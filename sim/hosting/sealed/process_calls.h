@@ -73,7 +73,7 @@ class ProcessCalls {
     void begin_program(std::string path);
     void end_process();
     // What the process was recently told that Linux lacks. If it fails now, that may be why.
-    std::optional<std::string> recent_refusal() const;
+    const std::string& recent_refusal() const { return refused_; }
 
  private:
     // process_calls.cc
@@ -88,6 +88,7 @@ class ProcessCalls {
     long poll(ProcessCall& call);
     long map_simulated_file(ProcessCall& call);
     long refuse(std::string feature, int error);
+    void note_network_call();
 
     // path_calls.cc
     std::optional<long> translate_path(ProcessCall& call, std::size_t argument, bool has_folder);
@@ -111,9 +112,8 @@ class ProcessCalls {
     int input_pipe_ = -1;
     std::vector<pollfd> polled_;
     std::string scratch_;
-    uint64_t calls_ = 0;
     std::string refused_;
-    uint64_t refused_at_ = 0;
+    int network_calls_since_refusal_ = 0;
 };
 
 }  // namespace wavetank::sealed

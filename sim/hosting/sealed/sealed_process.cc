@@ -152,12 +152,7 @@ class RunningProcess final : public SealedProcess {
 
     void on_end_of_guest(const Channel& channel) {
         SealedEnd end = end_of_guest(channel, setup_.busy_limit);
-        const std::optional<std::string> refused = calls_.recent_refusal();
-        if (end.code != 0 && refused) {
-            end = {EndKind::NotSimulated, 0,
-                   fmt::format("asks for {}, which is not simulated, and then {}", *refused,
-                               end.deed)};
-        }
+        if (end.code != 0) end.refused = calls_.recent_refusal();
         finish(std::move(end));
     }
 

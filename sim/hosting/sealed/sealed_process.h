@@ -40,6 +40,8 @@ class ProcessHost {
     // A line of its standard output or error, without the newline. `at` is on the clock of `now`,
     // and at most a millisecond ahead of it.
     virtual void on_line(std::string_view line, bool is_error, Instant at) = 0;
+    // It was told that Linux lacks this feature, and has gone on with its work.
+    virtual void on_doing_without(const std::string& /*feature*/) {}
 };
 
 struct ProcessSetup {
@@ -71,6 +73,8 @@ struct SealedEnd {
     // A sentence without its subject and full stop: "exits with status 1", "is ended by SIGSEGV",
     // "makes the system call ptrace, which is not simulated".
     std::string deed = {};
+    // If it has failed soon after it was told that Linux lacks a feature: that one, as "io_uring".
+    std::string refused = {};
 };
 
 class SealedProcess {

@@ -112,6 +112,22 @@ part_starts() {
     is_silent_on "creation of '$folder|SIGABRT"
 }
 
+# Runtimes such as Node ask for io_uring at each start, and do without it.
+part_features() {
+    local at_start='s/^    id = (int)strtol/' io_uring_setup='syscall(425, 1, (char[120]){0})'
+    server needing "$at_start check($io_uring_setup >= 0, \"ring\"); &/"
+    refused 'io_uring, which is not simulated' --exec "./needing $words"
+    server forgetful "$at_start $io_uring_setup; &/"'
+        s/^    put_entry(0, 0, "");/& if (lseek(log_file, 0, SEEK_END) > 0) check(0, "old log");/'
+    ends 1 run power_cuts.textproto --exec "./forgetful $words"
+    says 'old log'
+    server probing "$at_start $io_uring_setup; &/"
+    echo 'story: "The disk fails at the first start." servers: 1 clients { count: 0 } duration: "1s"
+        step { fail_disk { target { servers: 1 } write: true mend_after: "100ms" } }' >failing.textproto
+    ends 0 replay failing.textproto --seed 1 --narrate all --exec "./probing $words"
+    says 'after an error of its disk'
+}
+
 part_patterns() {
     server logging 's/^        report();/fprintf(stderr, "%s in %ld\\n", role == LEADER ? "leader" : "follower", current_term);/'
     local server=(-j 1 --exec "./logging $words" --status '{role} in {term}')

@@ -107,7 +107,14 @@ TEST(Seal, NoCallReachesARealProcess) {
 TEST(Seal, ACallThatIsNotSimulatedIsNamed) {
     EXPECT_THAT(end_of_stray("fork", ""), HasSubstr("system call clone, which is not simulated"));
     EXPECT_THAT(end_of_stray("unknown", ""), HasSubstr("semget, which is not simulated"));
-    EXPECT_THAT(end_of_stray("io_uring", ""), HasSubstr("io_uring, which is not simulated"));
+}
+
+TEST(Seal, AFailureNamesTheFeatureThatWasJustRefused) {
+    NodeForTests node;
+    const SealedProcess& process = node.start({{"probe", "stray", "io_uring", ""}});
+    node.run_for(seconds(60));
+    EXPECT_EQ(process.end().value().deed, kFails);
+    EXPECT_EQ(process.end().value().refused, "io_uring");
 }
 
 pid_t fork_for(const std::function<bool()>& job) {
