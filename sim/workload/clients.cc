@@ -38,6 +38,10 @@ bool is_store_that_promises_service(World& world) {
     return !can.uses_our_machine && can.replaces_leaders;
 }
 
+std::string query_of(const std::string& key) {
+    return call_of({.function = KvFunction::Get, .key = key}).body;
+}
+
 // Only reads and puts tell, because a store's usual mix has lost other kinds.
 bool is_mix_written(const WorkloadSetup& setup) {
     const OperationMix usual;
@@ -280,8 +284,7 @@ Call Client::draw() {
         setup.first_keys + static_cast<uint64_t>(now().nanos / setup.new_keys_every.nanos);
     text_ ? text_->use_keys(set) : generator_.use_keys(set);
     Call call = next();
-    const std::string key = decode_kv_command(call.body).value().key;
-    owner_.unread_.insert(call_of({.function = KvFunction::Get, .key = key}).body);
+    owner_.read_later(decode_kv_command(call.body).value().key);
     return call;
 }
 
@@ -423,8 +426,7 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements
         wait_for_change(call.body, *reply);
     } else if (ok && !call.read_only() && !owner_.world_.node(0).capabilities().uses_our_machine) {
         // Nothing but a read shows that a whole store has lost this write.
-        const std::string key = decode_kv_command(call.body).value().key;
-        owner_.unread_.insert(call_of({.function = KvFunction::Get, .key = key}).body);
+        owner_.read_later(decode_kv_command(call.body).value().key);
     }
     return ok;
 }
@@ -623,7 +625,25 @@ bool Clients::has_unsent() const {
 
 void Clients::start_probe() {
     if (!clients_.back()->free()) return;
-    clients_.back()->invoke({extra_command("probe", "healed"), ServerId(), false});
+    clients_.back()->invoke({extra_command(key_of_probe(), "healed"), ServerId(), false});
+}
+
+// A write to a key that must be read back would hide that its value was lost.
+std::string Clients::key_of_probe() const {
+    std::string key = "probe";
+    for (int number = 1; to_read_back_.contains(query_of(key)); ++number)
+        key = fmt::format("probe.{}", number);
+    return key;
+}
+
+void Clients::read_later(const std::string& key) {
+    unread_.insert(*to_read_back_.insert(query_of(key)).first);
+}
+
+void Clients::read_all_again() {
+    if (world_.node(0).capabilities().uses_our_machine) return;
+    read_later(key_of_probe());
+    unread_ = to_read_back_;
 }
 
 // A write that is still open could come after the read of its key.

@@ -245,9 +245,12 @@ class Clients final : public ClientPort {
     void start_probe();
     bool probe_answered() const { return probe_answered_; }
     void forget_probe() { probe_answered_ = false; }
-    // With WorkloadSetup::new_keys_every: lets the probe read each key that a client has drawn.
+    // Lets the probe read each key that was written to a whole store, or drawn with new_keys_every.
     // Returns true once all reads are answered; each call repeats those that were not.
     bool read_back();
+    // For a whole store: read_back must read these keys once more, and also that of the probe,
+    // which then takes another one.
+    void read_all_again();
     std::size_t keys_unread() const { return unread_.size(); }
     ClientId probe() const { return ClientId(clients_.size()); }
     Client& prober() { return *clients_.back(); }
@@ -281,6 +284,8 @@ class Clients final : public ClientPort {
 
  private:
     friend class Client;
+    void read_later(const std::string& key);
+    std::string key_of_probe() const;
     // The order of the positions: the lanes of the first client, of the second client, and so on;
     // the readers; the watchers of all these; the extra clients; the probe; the status lines.
     static uint32_t first_reader(const WorkloadSetup& setup) { return setup.clients * setup.lanes; }
@@ -332,7 +337,8 @@ class Clients final : public ClientPort {
     bool answers_count_ = true;
     bool running_ = true;
     bool probe_answered_ = false;
-    std::set<std::string> unread_;  // the queries of read_back
+    std::set<std::string> to_read_back_;  // queries
+    std::set<std::string> unread_;        // those of them that are due
     std::deque<SharedSession> sessions_;
     std::deque<Process> processes_;  // of the clients and readers
     SharedSession* session_of_extra_ = nullptr;

@@ -9,7 +9,7 @@ add_custom_target(example_server ALL DEPENDS ${server})
 file(GENERATE OUTPUT ${server}.textproto CONTENT
      "story: \"The example.\" executable { command: \"'${server}' {id} {peers} {dir} {heartbeat_ms} {election_ms}\" read: \"${server}\" }\n")
 
-foreach(part example bugs values saved mistakes starts features patterns project)
+foreach(part example bugs losses values saved mistakes starts features patterns project)
     add_test(NAME executable_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/executable_test.sh ${part} $<TARGET_FILE:wavetank>)
 endforeach()

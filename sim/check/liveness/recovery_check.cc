@@ -22,6 +22,8 @@ constexpr std::string_view kHidesCatchingUp =
 void RecoveryCheck::begin() {
     began_ = world_.now();
     clients_.run(false);
+    // The probe leaves its usual key, so that its first write is never overwritten.
+    if (!setup_.system.upgrade.empty()) clients_.read_all_again();
     if (setup_.liveness.fast_links_and_disks) faults_.set_qualities(setup_.network, setup_.disk);
     repaired_ = std::max(began_, questions_.disks_slow_until());
     // A written limit is for the cluster without faults, so it is judged before the new ones.
@@ -254,6 +256,7 @@ bool RecoveryCheck::upgrade_next_member() {
         world_.trace({TraceKind::Fault, id, {}}, "is restarted for the upgrade");
         world_.crash(position);
         world_.start(position);
+        clients_.read_all_again();
         clients_.run(true);
         began_ = world_.now() + setup_.options.election_timeout_max * 3;
         enter(Phase::Upgrade, limits_.leader_within + (began_ - world_.now()), std::nullopt);

@@ -71,6 +71,22 @@ part_bugs() {
     says 'outcome of a write is unknown'
 }
 
+# No client of the scenario reads what is lost.
+part_losses() {
+    server good
+    server blank 's/put_entry(first, second, rest + 1)/put_entry(first, second, "NOP -")/'
+    echo 'story: "Nobody writes." clients { count: 0 } duration: "1s"' >idle.textproto
+    ends 0 run idle.textproto --exec "./good $words" --upgrade "NEW=1 ./good $words"
+    ends 1 run idle.textproto --exec "./good $words" --upgrade "./blank $words"
+    says 'linearizability'
+    echo 'story: "A key has the name that the recovery likes." clients { count: 0 } duration: "2s"
+        step { when { leader_exists: true } invoke { key: "probe" value: "1" } }
+        step { after: "500ms" crash { target { all: true } restart_after: "100ms" } }' >probe.textproto
+    ends 0 run probe.textproto --exec "./good $words"
+    ends 1 run probe.textproto --exec "./blank $words"
+    says 'linearizability'
+}
+
 # refused MESSAGE OPTIONS...: the trial run ends the command.
 refused() {
     ends 64 run calm.textproto "${@:2}"
