@@ -100,7 +100,7 @@ void RecoveryCheck::poll() {
 
 bool RecoveryCheck::has_failed() {
     if (world_.now() < deadline()) return false;
-    if (is_hard_ || can_.known_timeouts || phase_ == Phase::Majority) return true;
+    if (is_hard_ || elects_in_known_time_ || phase_ == Phase::Majority) return true;
     if (world_.now() >= deadline(stuck_time(setup_))) return true;
     if (std::exchange(is_late_, true)) return false;
     if (late_.empty()) late_ = stall().what;
@@ -125,8 +125,8 @@ RecoveryCheck::Stall RecoveryCheck::failure() const {
 Instant RecoveryCheck::deadline(Duration least) const {
     if (is_hard_) return entered_ + phase_time_;
     // Elections and a client's search for the leader explain a wait.
-    const bool may_elect = phase_ != Phase::CatchUp && phase_ != Phase::Resend &&
-                           phase_ != Phase::Rest && leaders_can_win_;
+    const bool may_elect =
+        phase_ != Phase::CatchUp && phase_ != Phase::Resend && phase_ != Phase::Rest;
     const Duration own = std::max(phase_time_, least);
     const Duration time = std::max(own, may_elect ? service_limits_.limit : Duration());
     return std::max(std::max(entered_, repaired_) + time, slow_work_.explains_until(own));

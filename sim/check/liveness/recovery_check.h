@@ -1,7 +1,8 @@
 // After the faults have ended, the cluster must work again. This checks it in phases, each with a
 // time limit (LivenessSetup), and makes the operations and requests that the phases need.
 // A limit that the user has written is hard. Any other starts again at each progress (slow_work.h).
-// A Raft with unknown timeouts is only late when it misses that, and fails when it is stuck.
+// If its timeouts are unknown or too short for an election, a cluster is only late when it misses
+// that, and fails when it is stuck.
 //
 // With an upgrade, each member that still runs the old library then restarts under load, and all
 // phases are repeated before the next one does.
@@ -110,12 +111,12 @@ class RecoveryCheck {
     Setup setup_ = in_recovery(parts_.setup);
     RecoveryLimits limits_ = recovery_limits(setup_);
     const ServiceJudge::Setup service_limits_ = service_of(setup_);
-    const bool leaders_can_win_ = leaders_can_win(setup_);
     World& world_ = parts_.world;
     Faults& faults_ = parts_.faults;
     Clients& clients_ = parts_.clients;
     const Questions& questions_ = parts_.questions;
     const Capabilities can_ = world_.node(0).capabilities();
+    const bool elects_in_known_time_ = can_.known_timeouts && leaders_can_win(setup_);
     Phase phase_ = Phase::Leader;
     Instant began_;
     Instant repaired_;  // slow disks have finished the writes that began before the recovery

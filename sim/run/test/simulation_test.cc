@@ -310,7 +310,20 @@ TEST(Liveness, NoLeaderIsReported) {
     EXPECT_TRUE(has_finding(record, "liveness", "no leader 5s after the faults stopped"))
         << what_was_found(record);
     EXPECT_EQ(record.elections_won, 0U);
-    EXPECT_LT(record.ended, Instant{} + seconds(7));
+    EXPECT_GT(record.ended, Instant{} + seconds(60));
+    EXPECT_LT(record.ended, Instant{} + seconds(62));
+}
+
+// Votes are slower than an election timeout, so the servers need several elections to learn to
+// wait.
+TEST(Liveness, SlowDisksExplainALateLeader) {
+    wavetank::Setup setup = calm_setup();
+    setup.disk.write = {.kind = LatencyKind::Constant, .base = milliseconds(900)};
+    setup.workload.clients = 0;
+    for (uint64_t seed = 1; seed <= 30; ++seed) {
+        const RunRecord record = run_simulation(setup, seed);
+        EXPECT_NE(record.verdict(), Verdict::Fail) << seed << ": " << what_was_found(record);
+    }
 }
 
 TEST(Liveness, AWrittenLimitIsHardHoweverShortItIs) {
