@@ -305,13 +305,24 @@ TEST(Simulation, ClustersOfEverySizePass) {
 TEST(Liveness, NoLeaderIsReported) {
     wavetank::Setup setup = calm_setup();
     setup.network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(400)};
+    setup.liveness.leader_within = seconds(5);
     const RunRecord record = run_simulation(setup, 1);
     EXPECT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_TRUE(has_finding(record, "liveness", "no leader 5s after the faults stopped"))
         << what_was_found(record);
     EXPECT_EQ(record.elections_won, 0U);
+    EXPECT_LT(record.ended, Instant{} + seconds(7));
+}
+
+// With more time, some candidates win there, but each leader is deposed before it commits.
+TEST(Liveness, WithoutABoundATooSlowNetworkFailsAsStuck) {
+    wavetank::Setup setup = calm_setup();
+    setup.network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(400)};
+    const RunRecord record = run_simulation(setup, 1);
+    EXPECT_EQ(record.verdict(), Verdict::Fail);
+    EXPECT_TRUE(has_finding(record, "liveness", "answered no client operation"))
+        << what_was_found(record);
     EXPECT_GT(record.ended, Instant{} + seconds(60));
-    EXPECT_LT(record.ended, Instant{} + seconds(62));
 }
 
 // Votes are slower than an election timeout, so the servers need several elections to learn to
