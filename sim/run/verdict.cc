@@ -71,16 +71,31 @@ void add_checks_of_executable(const std::vector<wt_check>& own, bool is_unsafe, 
     for (Unmet& unmet : record->unmet) unmet.is_unsupported = false;
 }
 
-// Without a recovery, nothing else shows that a whole store has kept what was written.
-bool has_read_no_write(const Setup& setup, const History& history) {
-    const OperationMix& mix = setup.workload.mix;
-    const bool asks = setup.workload.clients > 0 && mix.get > 0 && mix.put > 0 &&
-                      !setup.workload.may_be_unanswered;
-    if (!asks || setup.liveness.owed || setup.system.can().uses_our_machine) return false;
-    return std::ranges::none_of(history.operations(), [](const Operation& each) {
-        return each.outcome == OperationOutcome::Ok && each.command.read_only() &&
-               decode_kv_result(each.result).value_or(KvResult()).ok;
-    });
+// Without a recovery, only reads show that a whole store has kept what was written. Returns what
+// they have not shown, or null.
+const char* missing_read(const Setup& setup, const World& world, const History& history) {
+    const WorkloadSetup& workload = setup.workload;
+    if (setup.liveness.owed || setup.system.can().uses_our_machine || workload.may_be_unanswered)
+        return nullptr;
+    Instant restart;  // the last one; a nemesis may cause it in the last moment of a run
+    for (uint32_t i = 0; i < world.servers() && !setup.nemesis; ++i) {
+        if (world.node(i).starts() > 1) restart = std::max(restart, world.node(i).started_at());
+    }
+    bool has_written_before = false;
+    std::optional<Instant> last_read;
+    for (const Operation& each : history.operations()) {
+        if (each.outcome != OperationOutcome::Ok) continue;
+        if (!each.command.read_only()) {
+            has_written_before |= each.completed_at <= restart;
+        } else if (decode_kv_result(each.result).value_or(KvResult()).ok) {
+            last_read = each.invoked_at;
+        }
+    }
+    if (!last_read && workload.clients > 0 && workload.mix.get > 0 && workload.mix.put > 0)
+        return "no read has returned a written value";
+    if (has_written_before && last_read < restart)
+        return "no read has returned a written value since the last restart of a server";
+    return nullptr;
 }
 
 }  // namespace
@@ -316,10 +331,10 @@ void Simulation::Impl::record_unmet(RunRecord* record) {
                                      ": the run ends before invoke has sent all its "
                                      "operations; set a longer duration"});
     }
-    if (has_read_no_write(setup_, clients_.history())) {
-        record->unmet.push_back({RequirementKind::OfOperation, "values",
-                                 place_of(setup_, "liveness") +
-                                     ": no read has returned a written value; remove owed: false"});
+    if (const char* missing = missing_read(setup_, world_, clients_.history())) {
+        record->unmet.push_back(
+            {RequirementKind::OfOperation, "values",
+             place_of(setup_, "liveness") + ": " + missing + "; remove owed: false"});
     }
     if (nemesis_time_.has_served_nobody(setup_)) {
         constexpr uint64_t kFirstElectionsMax = 3;

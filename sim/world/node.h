@@ -86,6 +86,7 @@ class Node {
     [[nodiscard]] bool start();
     // How often the server has started.
     uint32_t starts() const { return starts_; }
+    Instant started_at() const { return started_at_; }
     // For how long it has run, after all its starts together.
     Duration uptime() const;
     // Requires running().

@@ -85,6 +85,15 @@ part_losses() {
     ends 0 run probe.textproto --exec "./good $words"
     ends 1 run probe.textproto --exec "./blank $words"
     says 'linearizability'
+    # Without a recovery, the scenario itself must read after a restart.
+    echo 'story: "There is no recovery." liveness { owed: false } duration: "3s"
+        step { when { operations_ok: 40 } stop_clients {} }
+        step { after: "500ms" crash { target { all: true } restart_after: "100ms" } }' >unread.textproto
+    ends 2 run unread.textproto --exec "./blank $words"
+    says 'since the last restart'
+    echo 'step { after: "1s" start_clients {} }' >>unread.textproto
+    ends 0 run unread.textproto --exec "./good $words"
+    ends 1 run unread.textproto --exec "./blank $words"
 }
 
 # refused MESSAGE OPTIONS...: the trial run ends the command.
