@@ -12,13 +12,10 @@
 namespace wavetank {
 namespace {
 
-// As the records of all releases have them.
-constexpr const char* kNotShown = "the library has not shown them";
-constexpr const char* kNoLibraryShowsIt = "a library does not show them";
-constexpr const char* kNotShownByExecutable = "the executable has not shown them";
-constexpr const char* kNoExecutableShowsIt = "an executable does not show them";
-constexpr const char* kNothingAnswered = "no operation was answered";
-constexpr const char* kCheckOfWaits = "how long clients wait";
+std::vector<Check> with_words(std::vector<Check> checks) {
+    for (Check& check : checks) check.missing_because = why_missing(check);
+    return checks;
+}
 
 struct CountedCheck {
     Check check;
@@ -40,7 +37,7 @@ std::vector<CheckedAlike> checked_alike(const Session& session) {
         const RunRecord& record = run.record;
         const auto [place, is_new] =
             places.try_emplace({record.scenario, digest_of(record.checks)}, groups.size());
-        if (is_new) groups.push_back({record.scenario, record.checks});
+        if (is_new) groups.push_back({record.scenario, with_words(record.checks)});
         ++groups[place->second].runs;
     });
     return groups;
@@ -106,45 +103,38 @@ std::vector<Check> missing_in(const std::vector<CheckedAlike>& groups, bool only
         };
         // Several checks of one reason share their count.
         std::string& words =
-            std::ranges::count_if(all, is_alike) > 1 ? check.missing_because : check.what;
+            check.reason != CheckReason::Other || std::ranges::count_if(all, is_alike) > 1
+                ? check.missing_because
+                : check.what;
         if (each.runs < runs) words += fmt::format(" (in {} of {} runs)", each.runs, runs);
         missing.push_back(check);
     }
     return missing;
 }
 
-// A check whose name begins with `check`, and whose reason contains `reason`, can be switched on.
-// Those of one `row` share a line. All others are told with their reasons.
+// A check that is missing for this reason can be switched on. Those of one `row` share a line. All
+// others are told with their reasons.
 struct Cure {
-    std::string_view check;
-    std::string_view reason;
+    CheckReason reason;
     int row;
-    std::string_view what;
+    std::string_view what;  // empty: the name of the check
     std::string_view cure;
+    std::string_view of_executable = {};  // empty: the same
 };
-constexpr const char* kLook = "set them in wavetank_look";
+constexpr std::string_view kWriteAdapter = "write an adapter (docs/own-raft.md)";
 constexpr Cure kCures[] = {
-    {"leaders", kNotShown, 0, "leaders", kLook},
-    {"terms", kNotShown, 0, "terms", kLook},
-    {"votes", kNotShown, 0, "votes", kLook},
-    {"logs and commits", kNotShown, 1, "logs, commits", "export wavetank_entry"},
-    {"commits", kNotShown, 0, "commits", kLook},
-    {"the entries that", kNotShown, 1, "applied entries", "call wt_apply"},
-    {"that all servers end", "no server has shown", 1, "equal states", "call wt_apply"},
-    {kCheckOfHistory, kNothingAnswered, 2, "linearizability, waits", "answer clients"},
-    {"the recovery after", "does not ask for it", 2, "recovery", "write liveness { owed: true }"},
-    {kCheckOfWaits, "WT_REPLACES_USELESS_LEADERS", 3, kCheckOfWaits,
-     "promise WT_REPLACES_USELESS_LEADERS"},
-    {kCheckOfWaits, "ReplacesUselessLeaders", 3, kCheckOfWaits,
-     "set wavetank.ReplacesUselessLeaders"},
-    {"admin requests", "WT_COMPLETES_ORDERS", 4, "admin requests at the end",
-     "promise WT_COMPLETES_ORDERS"},
-    {"admin requests", "CompletesOrders", 4, "admin requests at the end",
+    {CheckReason::StateNotShown, 0, "", "set them in wavetank_look",
+     "give --status, or print a report line"},
+    {CheckReason::LogNotShown, 1, "logs, commits", "export wavetank_entry", kWriteAdapter},
+    {CheckReason::AppliedNotShown, 1, "applied entries", "call wt_apply", kWriteAdapter},
+    {CheckReason::NoStateToCompare, 1, "equal states", "call wt_apply", kWriteAdapter},
+    {CheckReason::NothingAnswered, 2, "linearizability, waits", "answer clients"},
+    {CheckReason::RecoveryNotAsked, 2, "recovery", "write liveness { owed: true }"},
+    {CheckReason::ServiceNotPromised, 3, "", "promise WT_REPLACES_USELESS_LEADERS"},
+    {CheckReason::ServiceNotPromisedInGo, 3, "", "set wavetank.ReplacesUselessLeaders"},
+    {CheckReason::OrdersNotPromised, 4, "admin requests at the end", "promise WT_COMPLETES_ORDERS"},
+    {CheckReason::OrdersNotPromisedInGo, 4, "admin requests at the end",
      "set wavetank.CompletesOrders"}};
-
-// Instead of those of the first two rows.
-constexpr std::string_view kCuresOfExecutable[] = {"give --status, or print a report line",
-                                                   "write an adapter (docs/own-raft.md)"};
 
 void add_once(std::string_view words, std::string* list) {
     if (list->find(words) == list->npos)
@@ -153,7 +143,18 @@ void add_once(std::string_view words, std::string* list) {
 
 }  // namespace
 
-std::vector<std::string> checks_in_words(const std::vector<Check>& checks) {
+std::string why_missing(const Check& check) {
+    if (!check.missing_because.empty() || check.is_made()) return check.missing_because;
+    if (check.reason == CheckReason::NeverShown)
+        return check.is_of_executable ? "an executable does not show them"
+                                      : "a library does not show them";
+    if (check.is_of_executable) return "the executable has not shown them";
+    return check.reason == CheckReason::NoStateToCompare ? "no server has shown a state"
+                                                         : "the library has not shown them";
+}
+
+std::vector<std::string> checks_in_words(const std::vector<Check>& all) {
+    const std::vector<Check> checks = with_words(all);
     std::vector<std::string> reasons{""};
     for (const Check& check : checks) {
         if (std::find(reasons.begin(), reasons.end(), check.missing_because) == reasons.end()) {
@@ -186,34 +187,28 @@ std::vector<std::string> checks_in_words(const Session& session) {
 
 MissingChecks missing_checks(const Session& session, const std::vector<Untested>& more) {
     std::vector<Check> missing = missing_in(checked_alike(session), false);
-    const bool is_unanswered =
-        std::ranges::count(missing, Check{kCheckOfHistory, kNothingAnswered}) > 0;
+    const bool is_unanswered = std::ranges::any_of(missing, [](const Check& check) {
+        return check.reason == CheckReason::NothingAnswered && !check.is_lost;
+    });
     std::map<int, Untested> rows;
     // The row of linearizability then names them.
     std::erase_if(missing, [&](const Check& check) {
         return is_unanswered && !check.is_lost && check.what == kCheckOfWaits;
     });
-    const auto add_to_row = [&](const Cure& cure) {
-        const auto is_cured = [&](const Check& check) {
-            return !check.is_lost && check.what.starts_with(cure.check) &&
-                   check.missing_because.find(cure.reason) != std::string::npos;
-        };
-        if (std::erase_if(missing, is_cured) == 0) return;
-        add_once(cure.what, &rows[cure.row].what);
-        add_once(cure.cure, &rows[cure.row].cure);
-    };
     for (const Cure& cure : kCures) {
-        add_to_row(cure);
-        if (cure.row >= std::ssize(kCuresOfExecutable)) continue;
-        add_to_row(
-            {cure.check, kNotShownByExecutable, cure.row, cure.what, kCuresOfExecutable[cure.row]});
+        std::erase_if(missing, [&](const Check& check) {
+            if (check.is_lost || check.reason != cure.reason) return false;
+            const bool has_own = check.is_of_executable && !cure.of_executable.empty();
+            add_once(cure.what.empty() ? check.what : cure.what, &rows[cure.row].what);
+            add_once(has_own ? cure.of_executable : cure.cure, &rows[cure.row].cure);
+            return true;
+        });
     }
     MissingChecks out;
     for (const auto& [place, row] : rows) out.rows.push_back(row);
     out.rows.insert(out.rows.end(), more.begin(), more.end());
     std::erase_if(missing, [&](const Check& check) {
-        return !out.rows.empty() && (check.missing_because.starts_with(kNoLibraryShowsIt) ||
-                                     check.missing_because.starts_with(kNoExecutableShowsIt));
+        return !out.rows.empty() && check.reason == CheckReason::NeverShown;
     });
     out.sentences = checks_in_words(missing);
     return out;

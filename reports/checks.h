@@ -11,6 +11,9 @@
 
 namespace wavetank {
 
+// "the library has not shown them"; empty if the check was made.
+std::string why_missing(const Check& check);
+
 // One line for all that was checked, and one for each reason why something was not:
 // "Wavetank did not check the recovery after the faults, because the run was stopped early."
 std::vector<std::string> checks_in_words(const std::vector<Check>& checks);

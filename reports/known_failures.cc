@@ -92,10 +92,26 @@ std::vector<std::string> KnownFailures::gone() const {
         const auto passed = passed_by_file_.find(each.file);
         if (when_gone_ == WhenGone::Silent || each.runs > 0 || passed == passed_by_file_.end())
             continue;
+        if (!each.is_checked) continue;
         sentences.push_back(printable(
             fmt::format("{}{} did not occur in {} that passed; if it is fixed, remove it",
                         with_reason(each.failure), each.file.empty() ? "" : " of " + each.file,
                         counted(passed->second, "run", "runs"))));
+    }
+    return sentences;
+}
+
+void KnownFailures::set_checked(const std::function<bool(const Declared&)>& is_checked) {
+    for (Declared& each : declared_) each.is_checked = is_checked(each);
+}
+
+std::vector<std::string> KnownFailures::unchecked() const {
+    std::vector<std::string> sentences;
+    for (const Declared& each : declared_) {
+        if (when_gone_ == WhenGone::Silent || each.runs > 0 || each.is_checked) continue;
+        sentences.push_back(printable(fmt::format(
+            "{}{} cannot occur, because the servers do not show what this rule is about",
+            with_reason(each.failure), each.file.empty() ? "" : " of " + each.file)));
     }
     return sentences;
 }
@@ -111,6 +127,7 @@ std::string KnownFailures::lines() const {
         }
     }
     for (const std::string& sentence : gone()) out += "GONE " + sentence + "\n";
+    for (const std::string& sentence : unchecked()) out += "UNCHECKED " + sentence + "\n";
     if (failed_after_ > 0) {
         const auto ends_run = [](const Declared& each) { return each.failure.ends_run; };
         out += fmt::format("{} after a known failure, perhaps because of it{}\n",

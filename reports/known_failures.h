@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <span>
 #include <string>
@@ -39,6 +40,7 @@ class KnownFailures {
         std::string file;   // that declares it; empty: an option, which holds for all runs
         uint64_t runs = 0;  // in which it occurred
         std::map<std::string, Occurrence> by_site = {};
+        bool is_checked = true;  // some of its runs can break its rule
     };
 
     // A second declaration of the same rule and message in the same place is ignored.
@@ -46,6 +48,9 @@ class KnownFailures {
     const std::vector<Declared>& declared() const { return declared_; }
     // Whether such a finding is known for a run of this file.
     bool covers(const std::string& file, std::string_view oracle, std::string_view message) const;
+
+    // Says of each declaration whether a run that it holds for can break its rule.
+    void set_checked(const std::function<bool(const Declared&)>& is_checked);
 
     void count(const RunEntry& entry);
     // A limit over many seeds of this file is broken. It counts as one run.
@@ -55,6 +60,8 @@ class KnownFailures {
 
     // A sentence for each one that never occurred, although runs passed that could have had it.
     std::vector<std::string> gone() const;
+    // The same for those that no run could have had.
+    std::vector<std::string> unchecked() const;
     // A line for each site at which one occurred, and for each one that is gone.
     std::string lines() const;
 
@@ -65,7 +72,8 @@ class KnownFailures {
     };
     void set(WhenGone when_gone) { when_gone_ = when_gone; }
     // True if runs that all passed must fail together.
-    bool fails() const { return when_gone_ == WhenGone::Fail && !gone().empty(); }
+    bool fails() const { return must_occur() && !gone().empty(); }
+    bool must_occur() const { return when_gone_ == WhenGone::Fail; }
 
  private:
     std::vector<Declared> declared_;

@@ -10,6 +10,7 @@
 
 #include "core/base/check.h"
 #include "core/base/hash.h"
+#include "reports/checks.h"
 #include "reports/stored/record_format.h"
 #include "sim/record/evidence.h"
 
@@ -79,7 +80,7 @@ std::string without_amounts(TimelineEvidence evidence, std::string& bytes) {
 
 uint64_t digest_of(const std::vector<Check>& checks) {
     Digest digest;
-    for (const Check& check : checks) digest.add_bytes(check.what).add_bytes(check.missing_because);
+    for (const Check& check : checks) digest.add_bytes(check.what).add_bytes(why_missing(check));
     return digest.value();
 }
 

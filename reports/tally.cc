@@ -37,6 +37,10 @@ Judgement judge(const VerdictCounts& runs, std::vector<Requirement> requirements
             {RequirementKind::OfRuns, "wavetank", "", name, state, std::move(message)});
     };
     if (!missing_runs.empty()) add_row("all runs are made", RowState::Open, missing_runs);
+    if (const auto unchecked = known.unchecked(); known.must_occur() && !unchecked.empty()) {
+        add_row("known failures are checked", RowState::Open,
+                fmt::to_string(fmt::join(unchecked, "; ")));
+    }
     if (verdict() == Verdict::Pass && known.fails()) {
         add_row("known failures occur", RowState::Broken,
                 fmt::to_string(fmt::join(known.gone(), "; ")));

@@ -13,6 +13,7 @@
 
 #include "core/base/format_version.h"
 #include "core/base/text.h"
+#include "reports/checks.h"
 #include "reports/evidence_text.h"
 #include "reports/reproduction.h"
 #include "reports/stored/evidence_format.h"
@@ -168,8 +169,10 @@ void fill(format::RunRecord& out, const RunRecord& record) {
     for (const Check& check : record.checks) {
         format::Check& added = *out.add_checks();
         added.set_what(check.what);
-        added.set_missing_because(check.missing_because);
+        added.set_missing_because(why_missing(check));
         if (check.is_lost) added.set_lost(true);
+        if (check.reason != CheckReason::Other) added.set_reason(std::to_underlying(check.reason));
+        if (check.is_of_executable) added.set_of_executable(true);
     }
     out.set_digest(digest_text(record.digest));
     for_each_number(record, [&](uint64_t value, const std::string& name, const auto* field) {
@@ -251,7 +254,8 @@ Result<RunRecord> record_from(const format::RunRecord& in) {
         record.findings.push_back(finding_from(finding));
     for (const format::Fact& fact : in.story()) record.story.push_back(fact_from(fact));
     for (const format::Check& check : in.checks()) {
-        record.checks.push_back({check.what(), check.missing_because(), check.lost()});
+        record.checks.push_back({check.what(), check.missing_because(), check.lost(),
+                                 static_cast<CheckReason>(check.reason()), check.of_executable()});
     }
     record.digest = *digest;
     if (in.has_timeline()) record.timeline = timeline_from(in.timeline());

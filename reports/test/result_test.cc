@@ -197,9 +197,9 @@ TEST(Result, AMissingCheckHasItsCureOrItsReason) {
     Session session;
     session.planned = 1;
     RunEntry entry = run_entry("storm", 1, Verdict::Pass);
-    entry.record.checks = {{"votes", "the library has not shown them"},
+    entry.record.checks = {{"votes", "", false, CheckReason::StateNotShown},
                            {"races", "nobody looked"},
-                           {"terms", "the library has not shown them", true}};
+                           {"terms", "", true, CheckReason::StateNotShown}};
     add_run(session, std::move(entry));
     complete(session, {});
     const std::string text = result_text(session, {});

@@ -105,6 +105,7 @@ void for_each_field(ScenarioOrigin* origin, const Visit& visit) {
     visit("swarm", &origin->swarm);
     visit("files_digest", &origin->inputs.files);
     visit("processor_digest", &origin->inputs.processor);
+    visit("needs", &origin->needs);
 }
 
 template <class Visit>

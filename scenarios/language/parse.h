@@ -28,6 +28,7 @@ struct ScenarioOrigin {
     bool swarm = false;
     Executable executable = {};
     RealInputs inputs = {};
+    std::vector<std::string> needs = {};
     friend bool operator==(const ScenarioOrigin&, const ScenarioOrigin&) = default;
 };
 // Without the block, it is what the story and the comments of release 0.6.0 say.

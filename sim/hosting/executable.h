@@ -2,9 +2,13 @@
 // --exec, --client and so on, or the block `executable` of a scenario.
 #pragma once
 
+#include <algorithm>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "core/base/time.h"
 
 namespace wavetank {
 
@@ -26,6 +30,20 @@ inline constexpr std::string_view kMaelstromClient = "maelstrom";
 inline bool has_disk(const Executable& executable) {
     return !executable.client.starts_with(kMaelstromClient) ||
            executable.command.find("{dir}") != std::string::npos;
+}
+
+// The values of the placeholders with these names.
+struct TimeoutPlaceholders {
+    int64_t election_ms;
+    int64_t heartbeat_ms;
+};
+inline TimeoutPlaceholders placeholders_for(Duration election_timeout, Duration heartbeat) {
+    // Some servers refuse an election timeout of fewer heartbeats.
+    constexpr int64_t kHeartbeatsMin = 5;
+    const int64_t milli = milliseconds(1).nanos;
+    const int64_t election_ms = std::max(election_timeout.nanos / milli, kHeartbeatsMin);
+    return {election_ms,
+            std::clamp<int64_t>(heartbeat.nanos / milli, 1, election_ms / kHeartbeatsMin)};
 }
 
 // Digests of what a run depends on besides its seed. Empty: not known.

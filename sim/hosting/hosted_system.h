@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@ class HostedSystem {
         const Executable& executable;  // with an empty command: none
         const std::string& upgrade;    // the file or command for later starts; empty: the same
         const LibraryExports& exports;
+        const std::optional<ExecutableTraits>& traits;
         // May be null. It is complete when the system is destroyed.
         ExecutableFacts* facts = nullptr;
     };
@@ -39,6 +41,8 @@ class HostedSystem {
     virtual Node::MakeServer servers() const = 0;
     // As wavetank_checks, for the end of the run. This object owns the texts.
     virtual std::vector<wt_check> checks() = 0;
+    // Why nothing in this run or in the trial has proved that it has this capability; or null.
+    virtual const char* doubt_about(bool Capabilities::* /*capability*/) const { return nullptr; }
 };
 
 }  // namespace wavetank

@@ -4,7 +4,6 @@
 
 #include "sim/hosting/exec/command_line.h"
 #include "sim/hosting/exec/executable_plan.h"
-#include "sim/hosting/exec/executable_system.h"
 #include "sim/hosting/library/system_library.h"
 #include "sim/hosting/loader/elf_file.h"
 #include "sim/hosting/sealed/sealed_process.h"
@@ -25,14 +24,16 @@ Result<LibraryExports> exports_of_library(const std::string& path) {
     return library.value()->exports();
 }
 
-Result<LibraryExports> exports_of(const Executable& executable) {
+Result<ExecutableTraits> traits_of(const Executable& executable) {
     const Result<ExecutablePlan> plan = plan_of(executable);
     if (!plan.ok()) return plan.error();
     const ClientProtocol* protocol = plan.value().protocol.get();
-    LibraryExports exports = exports_of_executable();
-    exports.cas = protocol == nullptr || protocol->has_cas();
-    exports.habits = {.syncs_files = has_disk(executable), .uses_sockets = protocol != nullptr};
-    return exports;
+    return ExecutableTraits{
+        .cas = protocol == nullptr || protocol->has_cas(),
+        .syncs_files = has_disk(executable),
+        .uses_sockets = protocol != nullptr,
+        .takes_election_timeout = executable.command.contains("{election_ms}"),
+        .takes_heartbeat_interval = executable.command.contains("{heartbeat_ms}")};
 }
 
 std::vector<std::string> shell_words_of(const std::string& command) {

@@ -19,9 +19,10 @@ namespace wavetank {
 // Loads the library, so this process is unfit for runs afterwards. Its habits are not known yet.
 Result<LibraryExports> exports_of_library(const std::string& path);
 
-// What the executable may have, by the words of its user. The error begins with the option that is
+// What the words of its user say of an executable. It is not known yet what its servers print, and
+// whether they really have compare-and-set and sync files. The error begins with the option that is
 // wrong. It starts no process.
-Result<LibraryExports> exports_of(const Executable& executable);
+Result<ExecutableTraits> traits_of(const Executable& executable);
 // The words of a command, with the quotes and backslashes of a POSIX shell; none if it is wrong.
 std::vector<std::string> shell_words_of(const std::string& command);
 
@@ -43,13 +44,17 @@ struct ExecutableFacts {
     std::array<Answers, WT_CAS + 1> answers = {};  // by the kind of the operation
     uint64_t requests = 0;                         // that a server has accepted
     uint64_t refusals = 0;
-    uint64_t unwritten_reads = 0;  // those that are done, with a value that no client has sent
-    std::string unwritten_example = {};  // the last of these values, shortened
+    std::string last_answer = {};  // shortened; empty if its meaning needs no pattern of the user
 
-    uint16_t client_port = 0;            // of server 1
-    std::set<uint16_t> open_ports = {};  // on which it has listened
+    // These three: of server 1.
+    uint16_t client_port = 0;
+    std::set<uint16_t> open_ports = {};               // on which its processes have listened
+    std::set<uint16_t> ports_of_client_program = {};  // a part of them
 
     std::map<uint32_t, wt_state> states = {};  // the last of each server
+    std::set<uint32_t> senders = {};           // the servers that have sent data to another one
+    ExecutableTraits printed = {};             // only those that single lines show
+    bool names_commit = false;                 // a pattern has {commit}
     std::string last_lines = {};               // of server 1, when the run ended
     RealInputs inputs = {};
 };

@@ -22,10 +22,12 @@ constexpr std::string_view kChecksOfConformance = "messages and timers (conforma
 class Checks {
  public:
     void made(std::string_view what) { all_.push_back({std::string(what), ""}); }
-    void skipped(std::string_view what, std::string_view because) {
-        CHECK(!because.empty());
-        all_.push_back({std::string(what), std::string(because)});
+    void skipped(std::string_view what, std::string_view because,
+                 CheckReason reason = CheckReason::Other) {
+        all_.push_back({std::string(what), std::string(because), false, reason});
+        CHECK(!all_.back().is_made());
     }
+    void skipped(std::string_view what, CheckReason reason) { skipped(what, "", reason); }
     // See Check::is_lost.
     void lost(std::string_view what, std::string_view because) {
         skipped(what, because);
@@ -34,6 +36,9 @@ class Checks {
     // For a check of each event: it was made if there was any evidence for it.
     void made_if(bool evidence, std::string_view what, std::string_view because) {
         evidence ? made(what) : skipped(what, because);
+    }
+    void made_if(bool evidence, std::string_view what, CheckReason reason) {
+        evidence ? made(what) : skipped(what, reason);
     }
     std::vector<Check> take() { return std::move(all_); }
 

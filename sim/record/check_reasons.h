@@ -21,6 +21,8 @@ inline constexpr const char* kCheckOfLimits = "limits over many seeds";
 // It is shown if most runs lack it, because they have tested little.
 inline constexpr const char* kCheckOfService = "the service to clients during the faults";
 
+inline constexpr const char* kCheckOfWaits = "how long clients wait";
+
 inline constexpr const char* kCheckOfHistory =
     "the order of operations that clients see (linearizability)";
 

@@ -131,12 +131,33 @@ inline constexpr const char* kKeyOfUnservedWithElections = "unserved with electi
 // The only Unmet of a run in which an assumption has not held.
 inline constexpr const char* kKeyOfMissedSituation = "situation";
 
+// Why a check is missing, if the reports treat that reason in a way of its own. Records store these
+// numbers.
+enum class CheckReason : uint8_t {
+    Other,
+    // The reports have the words for these five.
+    StateNotShown,
+    LogNotShown,
+    AppliedNotShown,
+    NoStateToCompare,
+    NeverShown,  // by any Raft but our own
+    NothingAnswered,
+    RecoveryNotAsked,
+    ServiceNotPromised,
+    ServiceNotPromisedInGo,
+    OrdersNotPromised,
+    OrdersNotPromisedInGo,
+};
+
 // Something that oracles look at: "logs", "recovery after the faults".
 struct Check {
     std::string what;
-    std::string missing_because;  // why it was not checked in this run; empty: it was
+    std::string missing_because;  // why it was not checked in this run, unless `reason` says all
     // It is missing because of what happened in the run, which the user could not know before.
     bool is_lost = false;
+    CheckReason reason = CheckReason::Other;
+    bool is_of_executable = false;  // only with a `reason`
+    bool is_made() const { return missing_because.empty() && reason == CheckReason::Other; }
     friend bool operator==(const Check&, const Check&) = default;
 };
 

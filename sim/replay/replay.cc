@@ -92,7 +92,7 @@ void Replay::Impl::end_cluster() {
     Checks checks;
     cluster_->judge().list_checks(checks);
     for (Check& check : checks.take()) {
-        if (check.missing_because.empty()) made_.insert(std::move(check.what));
+        if (check.is_made()) made_.insert(std::move(check.what));
     }
 }
 

@@ -23,6 +23,29 @@ namespace {
 // cheaper to keep the log than to get it from a second run.
 constexpr uint32_t kLanesForSearchMax = 64;
 
+// All searches after known failures together get this many budgets of one search.
+constexpr uint64_t kSearchesAfterKnownMax = 10;
+
+// Changes the history so that the wrong result at this place explains itself and what follows from
+// it. A read may have set what it saw. If a compare-and-set has ignored the value, any may have.
+void accept_result(std::size_t place, std::vector<KvOperation>* operations) {
+    KvOperation& wrong = (*operations)[place];
+    if (wrong.command.function == KvFunction::CompareAndSet && wrong.result.ok) {
+        for (KvOperation& each : *operations) {
+            const bool may_store = each.outcome != OperationOutcome::Ok || each.result.ok;
+            if (each.command.function == KvFunction::CompareAndSet && may_store)
+                each.command.function = KvFunction::Put;
+        }
+        return;
+    }
+    if (wrong.command.function == KvFunction::Get) {
+        wrong.command.function = wrong.result.ok ? KvFunction::Put : KvFunction::Delete;
+        wrong.command.value = wrong.result.value;
+    }
+    wrong.outcome = OperationOutcome::Info;
+    wrong.completed = UINT64_MAX;
+}
+
 std::unique_ptr<RaftOracles> oracles_for(Cluster cluster, const Setup& setup, Findings& findings) {
     // The oracles of limits and of replies also have rules of safety.
     const Conformance conformance{
@@ -320,7 +343,7 @@ void Judge::compare_states(const FinalState& state, Checks& checks) {
     const bool has_witness = std::ranges::any_of(state.servers, is_witness);
     if (has_witness) checks.lost("a majority that needs a witness", "it may be unable to elect");
     if (!saw_applied_ && can_.simulated) {
-        return checks.skipped(kCheckOfStates, "no server has shown a state");
+        return checks.skipped(kCheckOfStates, CheckReason::NoStateToCompare);
     }
     // Only servers at the same index were compared. Entries for the time may have left each at
     // another one.
@@ -336,8 +359,13 @@ void Judge::list_checks(Checks& checks) const {
                             : restored_     ? "a disk was restored from an older copy"
                                             : service_.unchecked_because();
     const bool is_lost = can_.simulated && (restored_ || service_.has_excused());
-    is_lost ? checks.lost("how long clients wait", why)
-            : checks.made_if(why.empty(), "how long clients wait", why);
+    if (is_lost) {
+        checks.lost(kCheckOfWaits, why);
+    } else if (why.empty()) {
+        checks.made(kCheckOfWaits);
+    } else {
+        checks.skipped(kCheckOfWaits, why, missing_promise_of_service(can_));
+    }
     if (why.empty() && !service_.checks_each_client()) {
         checks.skipped("that every single client is served",
                        "the servers' limits let clients displace each other");
@@ -395,6 +423,27 @@ void Judge::report_history(const Operation& wrong, const std::string& evidence,
     findings_.now(world_->counts().events, world_->now());
 }
 
+// A known failure must hide no other, so the search goes on as if its result were right. Returns
+// false if the budget does not reach the end.
+bool Judge::report_all_illegal(std::vector<KvOperation> operations, LinearizabilityReport report) {
+    const std::vector<Operation>& history = history_->operations();
+    const char* remark = "";
+    // Each search also reads the whole history.
+    for (uint64_t work = 0; report.verdict == Linearizability::Illegal;) {
+        const std::size_t wrong = report.operation.value();
+        report_history(history[wrong], report.evidence + remark,
+                       missed_write(history, wrong, report.counterexample.operations));
+        if (findings_.unsafe() || findings_.expects(kLinearizabilityRule, "")) return true;
+        work += report.expansions + operations.size();
+        if (work > setup_.linearizability.expansions_max * kSearchesAfterKnownMax) return false;
+        accept_result(wrong, &operations);
+        remark =
+            "After a known failure, its operation counts as a write of the value that it saw.\n";
+        report = check_linearizability(operations, setup_.linearizability);
+    }
+    return report.verdict == Linearizability::Ok;
+}
+
 bool Judge::judge_history() {
     const std::vector<Operation>& history = history_->operations();
     const bool has_gaps = restored_ || (lineage_ && lineage_->has_gaps());
@@ -409,17 +458,13 @@ bool Judge::judge_history() {
         judge_by_log(*replies_);
         return true;
     }
-    const LinearizabilityReport report =
-        check_linearizability(kv_operations(counted), setup_.linearizability);
+    std::vector<KvOperation> operations = kv_operations(counted);
+    LinearizabilityReport report = check_linearizability(operations, setup_.linearizability);
     // The search lets each operation take effect once at most.
-    const bool illegal = report.verdict == Linearizability::Illegal && !executed_again_;
-    if (illegal) {
-        report_history(history[*report.operation], report.evidence,
-                       missed_write(history, *report.operation, report.counterexample.operations));
-    } else if (replies_) {
-        judge_by_log(*replies_);
-    }
-    if (illegal || report.verdict == Linearizability::Ok) return true;
+    if (report.verdict == Linearizability::Illegal && !executed_again_)
+        return report_all_illegal(std::move(operations), std::move(report));
+    if (replies_) judge_by_log(*replies_);
+    if (report.verdict == Linearizability::Ok) return true;
     if (library_log_) judge_by_log(*library_log_);
     return library_log_ || replies_;
 }

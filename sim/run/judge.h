@@ -106,6 +106,7 @@ class Judge final : public Observer, public ClientObserver {
     void note_request_id(const AppliedEntry& application);
     void compare_states(const FinalState& state, Checks& checks);
     std::vector<Operation> what_counts(const std::vector<Operation>& operations) const;
+    bool report_all_illegal(std::vector<KvOperation> operations, LinearizabilityReport report);
     void report_history(const Operation& wrong, const std::string& evidence,
                         const Operation* missed);
     void report(const std::optional<std::string>& complaint, ClientId client);

@@ -51,6 +51,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
                                   .executable = setup.system.executable,
                                   .upgrade = setup.system.upgrade,
                                   .exports = setup.system.exports,
+                                  .traits = setup.system.traits,
                                   .facts = options.executable},
                                  seed)),
       seed_(seed),
@@ -394,6 +395,15 @@ const History& Simulation::history() const {
 
 uint64_t Simulation::unanswered() const {
     return impl_->clients().counts().info;
+}
+
+std::optional<std::string> Simulation::carry_out(const Call& call, ServerId first) {
+    Client& client = impl_->clients().prober();
+    client.invoke({call, first});
+    while (!client.free() && impl_->step()) {
+    }
+    if (!client.free() || !client.attempt().answered) return std::nullopt;
+    return client.attempt().reply;
 }
 
 RunRecord run_simulation(const Setup& setup, uint64_t seed, const RunOptions& options) {

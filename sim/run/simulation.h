@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -85,6 +86,9 @@ class Simulation {
     const History& history() const;
     // The operations that have ended without an answer so far.
     uint64_t unanswered() const;
+    // Lets one more client invoke this operation, and handles events until it has ended. It asks
+    // `first` first, or any server. Returns the reply; nothing if there is none in time.
+    std::optional<std::string> carry_out(const Call& call, ServerId first = {});
 
  private:
     class Impl;

@@ -28,7 +28,7 @@ class Simulation::Impl {
 
     World& world() { return world_; }
     const World& world() const { return world_; }
-    const Clients& clients() const { return clients_; }
+    Clients& clients() { return clients_; }
     std::string awaited() const { return phase_ == Phase::Recovery ? recovery_.missing() : ""; }
 
  private:

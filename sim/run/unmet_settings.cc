@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 
 #include "sim/check/liveness/recovery_time.h"
+#include "sim/fault/targets.h"
 #include "sim/record/oracles.h"
 #include "sim/timeline/step_effects.h"
 
@@ -81,7 +83,8 @@ void add_ignored_by_library(const Setup& setup, std::vector<Unmet>* unmet) {
         if (!is_set) return;
         const std::string words =
             place_of(setup, block) + ": the system does not support " + name + "; remove it";
-        unmet->push_back({RequirementKind::OfSetting, words, words, true});
+        unmet->push_back(
+            {RequirementKind::OfSetting, fmt::format("{}.{}", block, name), words, true});
     };
     const std::vector<std::string> common = options_for_core_only(setup.options);
     for (const std::string& name : common) add_if(true, "options", name);
@@ -106,6 +109,55 @@ void add_ignored_by_library(const Setup& setup, std::vector<Unmet>* unmet) {
     add_if(!setup.workload.watches.never(), "clients", "watches");
     add_if(setup.workload.keep_alive > Duration() && !setup.system.can().uses_our_machine,
            "clients", "keep_alive");
+}
+
+// The options of a library that an executable gets only through a placeholder, or not at all.
+void add_options_for_nobody(const Setup& setup, const char* block, const Options& options,
+                            const Options& usual, std::vector<Unmet>* unmet) {
+    const auto add_if = [&](bool is_lost, const char* name, const char* why) {
+        if (!is_lost) return;
+        unmet->push_back(
+            {RequirementKind::OfSetting, fmt::format("{}.{}", block, name),
+             fmt::format("{}: no server gets {}, {}", place_of(setup, block), name, why), true});
+    };
+    const Capabilities can = setup.system.can();
+    const bool has_min = options.election_timeout_min != usual.election_timeout_min;
+    const bool has_heartbeat = options.heartbeat_interval != usual.heartbeat_interval;
+    add_if(has_min && !can.takes_election_timeout, "election_timeout_min",
+           "because the command has no {election_ms}; add that, or remove the setting");
+    add_if(has_heartbeat && !can.takes_heartbeat_interval, "heartbeat_interval",
+           "because the command has no {heartbeat_ms}; add that, or remove the setting");
+    if (can.takes_other_options) return;
+    const auto heartbeat_ms = [&](const Options& of) {
+        return placeholders_for(options.election_timeout_min, of.heartbeat_interval).heartbeat_ms;
+    };
+    // A file that raises the shortest election timeout must fit the other two times to it.
+    add_if(has_heartbeat && can.takes_heartbeat_interval && !has_min &&
+               heartbeat_ms(options) == heartbeat_ms(usual),
+           "heartbeat_interval",
+           "because {heartbeat_ms} is at most a fifth of election_timeout_min; raise that");
+    add_if(options.election_timeout_max != usual.election_timeout_max && !has_min,
+           "election_timeout_max",
+           "because only election_timeout_min has a placeholder; remove it");
+    add_if(options.snapshot_entries != usual.snapshot_entries, "snapshot_entries",
+           "because it has no placeholder; set it in the command instead");
+}
+
+// Random faults may aim at the server that has answered last, but a step means what it says.
+void add_guessed_targets(const Setup& setup, std::vector<Unmet>* unmet) {
+    if (!setup.system.is_executable() || setup.system.can().shows_state) return;
+    const auto needs_roles = [](const Target* target) {
+        using enum TargetKind;
+        return std::ranges::contains(
+            std::array{Leader, Followers, RandomFollowers, MinorityWithLeader}, target->kind);
+    };
+    for (const Step& step : setup.timeline) {
+        if (!step.action || std::ranges::none_of(targets_of(*step.action), needs_roles)) continue;
+        const std::string words =
+            place_in_file(step) +
+            ": the servers do not show which of them leads; give --status, or name the servers";
+        unmet->push_back({RequirementKind::OfSetting, words, words, true});
+    }
 }
 
 // Rates of loss and the like that have met no message.
@@ -192,7 +244,12 @@ bool NemesisTime::has_served_nobody(const Setup& setup) const {
 std::vector<Unmet> unsupported_settings(const Setup& setup) {
     std::vector<Unmet> unmet = setup.system.left_out;
     // The swarm draws all options, whatever the system is.
-    if (setup.is_from_file && !setup.system.empty()) add_ignored_by_library(setup, &unmet);
+    if (!setup.is_from_file || setup.system.empty()) return unmet;
+    add_ignored_by_library(setup, &unmet);
+    add_options_for_nobody(setup, "options", setup.options, Options(), &unmet);
+    for (const OptionsSetup& own : setup.server_options)
+        add_options_for_nobody(setup, "server_options", own.options, setup.options, &unmet);
+    add_guessed_targets(setup, &unmet);
     return unmet;
 }
 

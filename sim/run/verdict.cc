@@ -12,6 +12,7 @@
 #include "sim/run/run_limits.h"
 #include "sim/run/simulation_impl.h"
 #include "sim/setup/limits.h"
+#include "sim/setup/needs.h"
 #include "sim/setup/start.h"
 
 namespace wavetank {
@@ -48,20 +49,18 @@ void add_check_of_library(const wt_check& own, RunRecord* record) {
     }
 }
 
-// An executable is checked like a library, but its user has written none. reports/checks.cc gives
-// advice by the new reasons.
-constexpr std::pair<std::string_view, std::string_view> kReasonsOfExecutable[] = {
-    {"the library has not shown them", "the executable has not shown them"},
-    {"no server has shown a state", "the executable has not shown them"},
-    {"a library does not show them", "an executable does not show them"},
-    {"a library does not show that", "an executable does not show that"}};
+// A step that has failed may have asked for a fact that the servers do not really show.
+void doubt_failed_step(const Setup& setup, const HostedSystem& hosted, RunRecord* record) {
+    if (record->verdict() != Verdict::Fail || record->findings.front().step == 0) return;
+    const Step& step = setup.timeline.at(record->findings.front().step - 1);
+    for (const Need& need : needs_of(step, setup)) {
+        if (const char* doubt = hosted.doubt_about(need.of))
+            return add_check_of_library({"the roles of servers", doubt, WT_VOIDS_FAILURE}, record);
+    }
+}
 
 void add_checks_of_executable(const std::vector<wt_check>& own, bool is_unsafe, RunRecord* record) {
-    for (Check& check : record->checks) {
-        for (const auto& [of_library, of_executable] : kReasonsOfExecutable) {
-            if (check.missing_because == of_library) check.missing_because = of_executable;
-        }
-    }
+    for (Check& check : record->checks) check.is_of_executable = check.reason != CheckReason::Other;
     // Answers that are not understood can explain a lack of progress, but no broken rule of safety.
     const bool lacks_progress = record->verdict() != Verdict::Pass && !is_unsafe;
     for (const wt_check& check : own) {
@@ -149,7 +148,7 @@ void Simulation::Impl::judge_history(Checks& checks) {
         checks.made_if(why_not.empty(), kCheckOfHistory, why_not);
         if (!why_not.empty()) findings_.unknown(kJudgementRule, why_not);
     } else if (clients_.counts().ok == 0 && !setup_.judged_by_log) {
-        checks.skipped(kCheckOfHistory, "no operation was answered");
+        checks.skipped(kCheckOfHistory, "no operation was answered", CheckReason::NothingAnswered);
     } else if (judge_.judge_history() || decide_by_log()) {
         checks.made(kCheckOfHistory);
     } else {
@@ -203,7 +202,8 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
     if (answered_ == 0 && clients_.counts().ok > 0 && setup_.workload.clients > 0) {
         checks.skipped(kCheckOfService, "no operation was answered until the faults had ended");
     }
-    if (setup_.is_from_file && setup_.options.snapshot_entries > 0 && !can_.uses_our_machine)
+    if (setup_.is_from_file && setup_.options.snapshot_entries > 0 && can_.takes_other_options &&
+        !can_.uses_our_machine)
         checks.skipped("that snapshots are taken", "a whole store does not show them");
     if (recovery_.has_excused_a_wait())
         checks.lost("how long the recovery takes", kSlownessExplainsIt);
@@ -243,10 +243,14 @@ std::vector<Check> Simulation::Impl::judge() {
     list_what_was_tested(checks);
     const char* cut_off =
         failed ? "the run ended with the first failure" : "the run was stopped early";
-    checks.made_if(recovery_judged_, "the recovery after the faults",
-                   !setup_.liveness.owed ? "the scenario does not ask for it"
-                   : setup_.beyond_limit ? "more disks may fail than a cluster survives"
-                                         : cut_off);
+    const char* const recovery = "the recovery after the faults";
+    if (!recovery_judged_ && !setup_.liveness.owed) {
+        checks.skipped(recovery, "the scenario does not ask for it", CheckReason::RecoveryNotAsked);
+    } else {
+        checks.made_if(
+            recovery_judged_, recovery,
+            setup_.beyond_limit ? "more disks may fail than a cluster survives" : cut_off);
+    }
     if (over && !failed) {
         judge_.finish(was_equal && !questions_.all_caught_up() ? at_rest : final_state(), checks);
         // One server is enough for a run: the others have the same storage.
@@ -367,6 +371,7 @@ RunRecord Simulation::Impl::finish() {
     record.ended = world_.now();
     if (setup_.system.is_executable()) {
         add_checks_of_executable(hosted_->checks(), findings_.unsafe(), &record);
+        doubt_failed_step(setup_, *hosted_, &record);
     } else if (hosted_) {
         for (const wt_check& own : hosted_->checks()) add_check_of_library(own, &record);
     }

@@ -27,6 +27,9 @@ const Need kOwnClocks{&Can::own_clocks, "a clock for each server"};
 const Need kLeaderReplacement{&Can::replaces_leaders,
                               "a Raft that declares WT_REPLACES_USELESS_LEADERS"};
 const Need kShownState{&Can::shows_state, "servers that show their state"};
+const Need kShownFollowers{&Can::shows_followers, "servers that show when they become followers"};
+const Need kShownCandidates{&Can::shows_candidates,
+                            "servers that show when they become candidates"};
 const Need kShownIndexes{&Can::shows_indexes, "servers that show their indexes"};
 const Need kEmptyStart{&Can::starts_empty, "servers that start with an empty disk"};
 const Need kWitnessChanges{&Can::simulated, "membership changes with witnesses"};
@@ -104,12 +107,28 @@ Needs needs_of_servers(const ServerQuestion& question, Metric metric) {
         (question.kind == Kind::Number && metric != Metric::HighestTerm)) {
         return {kShownState, kShownIndexes};
     }
+    if (is_about(ServerState::Leader)) return {kShownState, kShownFollowers};
+    if (is_about(ServerState::Follower) || is_about(ServerState::Candidate) ||
+        question.kind == Kind::Number) {
+        return {kShownState, kShownFollowers, kShownCandidates};
+    }
     const bool of_process =
         is_about(ServerState::Up) || is_about(ServerState::Down) || is_about(ServerState::Paused);
     const TargetKind who = question.target.kind;
     const bool needs_state =
         !of_process || who == TargetKind::Leader || who == TargetKind::Followers;
     return needs_state ? Needs{kShownState} : Needs{};
+}
+
+// True if the condition depends on whether a server that has won still leads. A wait for a leader
+// ends with a win.
+bool asks_who_leads(const Expect& question, bool awaits_win) {
+    if (question.parts.empty())
+        return !question.of && question.metric == Metric::Leader &&
+               !(awaits_win && question.min > 0);
+    return std::ranges::any_of(question.parts, [&](const Expect& part) {
+        return asks_who_leads(part, awaits_win && question.join != Expect::Join::Not);
+    });
 }
 
 template <class Kind, class... Kinds>
@@ -325,10 +344,12 @@ Needs needs_of(const Expect& question) {
             return {};
         case Leader:
         case NewLeader:
-        case Leaders:
         case Voters:
-        case HighestTerm:
             return {kShownState};
+        case Leaders:
+            return {kShownState, kShownFollowers};
+        case HighestTerm:
+            return {kShownState, kShownFollowers, kShownCandidates};
         case Commit:
         case Behind:
             return {kShownState, kShownIndexes};
@@ -416,6 +437,10 @@ Needs needs_of(const NemesisFault& fault) {
 Needs needs_of(const Step& step, const Setup& setup) {
     Needs needs = step.action ? std::visit(ActionNeeds{setup}, *step.action) : Needs{};
     for (const Expect* question : leaves_of(step)) add_needs(needs_of(*question), &needs);
+    const Expect* expected = step.action ? question_of(*step.action) : nullptr;
+    if ((step.when && asks_who_leads(*step.when, /*awaits_win=*/true)) ||
+        (expected != nullptr && asks_who_leads(*expected, /*awaits_win=*/false)))
+        needs.push_back(kShownFollowers);
     for (Need& need : needs) need.step = &step;
     return needs;
 }
@@ -460,8 +485,9 @@ std::string words_of(const Need& need) {
 namespace {
 
 std::string words_for_system(Need need, const SystemSetup& system) {
-    if (!system.executable.command.empty() &&
-        (need.of == kShownState.of || need.of == kShownIndexes.of))
+    const auto printed = {kShownState.of, kShownFollowers.of, kShownCandidates.of,
+                          kShownIndexes.of};
+    if (system.is_executable() && std::ranges::contains(printed, need.of))
         need.words += " through --status or a report line";
     return words_of(need);
 }

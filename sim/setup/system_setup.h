@@ -2,6 +2,7 @@
 // instead of our simulated core.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,13 +28,15 @@ struct SystemSetup {
     std::string not_real = {};
 
     Executable executable = {};
-    RealInputs inputs = {};  // of the executable
+    std::optional<ExecutableTraits> traits = {};  // nothing before its trial run, which runs need
+    RealInputs inputs = {};                       // of the executable
 
     bool is_executable() const { return !executable.command.empty(); }
     // True for our own core.
     bool empty() const { return library.empty() && !is_executable(); }
     Capabilities can() const {
         if (real) return capabilities_of_real_servers(hosts.empty());
+        if (is_executable()) return capabilities_of_executable(traits.value_or(ExecutableTraits()));
         return empty() ? capabilities_of_own_core() : capabilities_of_library(exports);
     }
 };

@@ -83,6 +83,15 @@ void fit_clients_to_store(Setup* setup) {
     const bool is_usual_mix = workload.mix == OperationMix();
     remove(&workload.mix.append, "append", is_usual_mix);
     remove(&workload.mix.erase, "erase", is_usual_mix);
+    const bool gains_cas = setup->system.traits && setup->system.traits->gains_cas;
+    if (gains_cas && std::exchange(workload.mix.cas, 0) > 0) {
+        setup->system.left_out.push_back(
+            {RequirementKind::OfOperation, "cas",
+             place_of(*setup, "clients") +
+                 ": only the command of --upgrade serves compare-and-set; if that is intended, "
+                 "write clients { mix { get: 1 put: 1 } }",
+             true});
+    }
     if (!setup->system.can().cas) remove(&workload.mix.cas, "cas", is_usual_mix);
     remove(&workload.repeats, "repeats", false);  // the store has no request ids
 }

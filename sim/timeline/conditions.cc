@@ -111,19 +111,20 @@ std::string question_words(const Expect& expect) {
                        range_words(expect));
 }
 
-bool is_true(const Expect& question, const Questions& cluster, const ServerQuestions& servers) {
-    const auto holds = [&](const Expect& part) { return is_true(part, cluster, servers); };
-    switch (question.join) {
-        case Expect::Join::AllOf:
-            return std::ranges::all_of(question.parts, holds);
-        case Expect::Join::AnyOf:
-            return std::ranges::any_of(question.parts, holds);
-        case Expect::Join::Not:
-            return std::ranges::none_of(question.parts, holds);
-        case Expect::Join::None:
-            break;
+std::optional<bool> truth_of(const Expect& question, const Questions& cluster,
+                             const ServerQuestions& servers) {
+    if (question.join == Expect::Join::None)
+        return question.of ? servers.truth_of(question) : cluster.truth_of(question);
+    // One part with this value decides the whole.
+    const bool deciding = question.join != Expect::Join::AllOf;
+    const bool decided = question.join == Expect::Join::AnyOf;
+    std::optional<bool> truth = !decided;
+    for (const Expect& part : question.parts) {
+        const std::optional<bool> own = truth_of(part, cluster, servers);
+        if (own == deciding) return decided;
+        if (!own) truth.reset();
     }
-    return question.of ? servers.holds(question) : cluster.holds(question);
+    return truth;
 }
 
 // `subject` stands for the metric.

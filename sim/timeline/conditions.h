@@ -2,6 +2,7 @@
 // about the cluster (questions.h) or about servers (server_questions.h), or is made of other ones.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "sim/timeline/questions.h"
@@ -9,7 +10,13 @@
 
 namespace wavetank {
 
-bool is_true(const Expect& question, const Questions& cluster, const ServerQuestions& servers);
+// Nothing if it depends on what a server has not shown.
+std::optional<bool> truth_of(const Expect& question, const Questions& cluster,
+                             const ServerQuestions& servers);
+inline bool is_true(const Expect& question, const Questions& cluster,
+                    const ServerQuestions& servers) {
+    return truth_of(question, cluster, servers).value_or(false);
+}
 // The part that makes a condition true, or false. That is the whole if it needs all its parts. The
 // negation of a limit becomes the opposite limit.
 Expect deciding_part(const Expect& question, const Questions& cluster,

@@ -19,7 +19,8 @@ class Questions {
     // The present value of the metric. With `since_mark`: its increase since the mark, or since the
     // start if there is none.
     uint64_t answer(Metric metric, bool since_mark) const;
-    bool holds(const Expect& question) const;
+    // Nothing if it depends on what a server has not shown.
+    std::optional<bool> truth_of(const Expect& question) const;
     void mark();
     // Requires is_outage(metric).
     const Outages& outages(Metric metric) const {

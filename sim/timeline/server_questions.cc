@@ -112,7 +112,8 @@ void ServerQuestions::mark() {
     for (uint32_t i = 0; i < world_.servers(); ++i) {
         if (!world_.node(i).running()) continue;
         const ServerFacts facts = world_.node(i).facts();
-        marked_[i] = Numbers{facts.term.value(), facts.commit.value()};
+        marked_[i] =
+            Numbers{facts.term.value(), facts.commit.value(), world_.node(i).has_shown_state()};
     }
 }
 
@@ -122,14 +123,37 @@ std::vector<uint32_t> ServerQuestions::asked(const Expect& question) const {
 
 std::vector<uint32_t> ServerQuestions::failing(const Expect& question) const {
     std::vector<uint32_t> positions = asked(question);
-    std::erase_if(positions, [&](uint32_t position) { return holds_at(position, question); });
+    std::erase_if(positions, [&](uint32_t position) {
+        return is_shown_at(position, question) && holds_at(position, question);
+    });
     return positions;
 }
 
-bool ServerQuestions::holds(const Expect& question) const {
+std::optional<bool> ServerQuestions::truth_of(const Expect& question) const {
     const std::vector<uint32_t> positions = asked(question);
     if (positions.empty()) return question.of.value().target.may_be_nobody;
-    return std::ranges::all_of(positions, [&](uint32_t each) { return holds_at(each, question); });
+    std::optional<bool> truth = true;
+    for (const uint32_t position : positions) {
+        if (!is_shown_at(position, question)) {
+            truth.reset();
+        } else if (!holds_at(position, question)) {
+            return false;
+        }
+    }
+    return truth;
+}
+
+// A commit index is zero until it is shown.
+bool ServerQuestions::is_shown_at(uint32_t position, const Expect& question) const {
+    const ServerQuestion& of = question.of.value();
+    const Node& node = world_.node(position);
+    if (!node.running()) return true;
+    if (of.kind == QuestionKind::Is || of.kind == QuestionKind::IsNot)
+        return of.state != ServerState::Follower || node.has_shown_state();
+    if (of.kind != QuestionKind::Number || question.metric == Metric::Commit) return true;
+    const std::optional<Numbers> before =
+        question.since_mark && !marked_.empty() ? marked_[position] : Numbers();
+    return !before || (before->is_shown && node.has_shown_state());
 }
 
 uint64_t ServerQuestions::highest_commit() const {
@@ -224,11 +248,14 @@ std::string ServerQuestions::state_words(uint32_t position, ServerState asked) c
         return node.paused() ? "is up and paused" : "is up and not paused";
     }
     const ServerFacts facts = node.facts();
+    if (asked != ServerState::CaughtUp && !node.has_shown_state())
+        return "has shown no role since its start";
     if (asked == ServerState::CaughtUp) {
         if (!current_leader(world_)) return "has no leader to catch up with";
         return fmt::format("has commit index {}, and the highest is {}", facts.commit.value(),
                            highest_commit());
     }
+    if (!facts.leads() && !node.capabilities().shows_candidates) return "does not lead";
     return fmt::format("is a {} in term {}", name_of(facts.role), facts.term.value());
 }
 
@@ -246,6 +273,10 @@ std::string ServerQuestions::seen_at(uint32_t position, const Expect& question) 
     if (of.kind == QuestionKind::Number) {
         const std::optional<uint64_t> number = number_at(position, question);
         if (!number) return "was down at the mark";
+        if (!is_shown_at(position, question)) {
+            return world_.node(position).has_shown_state() ? "had shown no term at the mark"
+                                                           : "has shown no term since its start";
+        }
         const char* what = question.metric == Metric::Commit ? "commit index" : "term";
         return question.since_mark ? fmt::format("has raised its {} by {}", what, *number)
                                    : fmt::format("has {} {}", what, *number);

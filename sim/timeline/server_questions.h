@@ -1,7 +1,8 @@
 // Answers the questions of a timeline about single servers (ServerQuestion). It knows the names
 // that steps have given, and the numbers of each server at the last mark. A copy keeps both as they
 // are. A server that is down has no role, term, commit index or keys, so it fails every question
-// about them. It still has the log on its disk.
+// about them. It still has the log on its disk. A server that has shown no state since its start is
+// no leader and no candidate, and all else about its role and term is not known.
 #pragma once
 
 #include <cstdint>
@@ -36,10 +37,11 @@ class ServerQuestions {
 
     // The positions of the servers that the question is about.
     std::vector<uint32_t> asked(const Expect& question) const;
-    // Those of them of which it is not true.
+    // Those of them of which it is not known to be true.
     std::vector<uint32_t> failing(const Expect& question) const;
-    // False also if it is about no server, unless its target allows that.
-    bool holds(const Expect& question) const;
+    // False also if it is about no server, unless its target allows that. Nothing if it depends on
+    // what a server has not shown.
+    std::optional<bool> truth_of(const Expect& question) const;
     // What is true of this server instead, as the rest of a sentence: "is a candidate".
     std::string seen_at(uint32_t position, const Expect& question) const;
     // The same for the signature of a failure.
@@ -51,7 +53,9 @@ class ServerQuestions {
     struct Numbers {
         uint64_t term = 0;
         uint64_t commit = 0;
+        bool is_shown = true;
     };
+    bool is_shown_at(uint32_t position, const Expect& question) const;
     bool holds_at(uint32_t position, const Expect& question) const;
     bool is_in(uint32_t position, ServerState state) const;
     std::string state_words(uint32_t position, ServerState asked) const;

@@ -271,6 +271,7 @@ Timeline::Failure Timeline::failure_of(Demand demand, const Expect& whole, const
     const Expect question = deciding_part(whole, cluster, servers);
     Failure failure{fmt::format("{}; {}", demand_words(demand, patience_, question),
                                 answer_words(question, cluster, servers))};
+    failure.is_not_shown = !truth_of(whole, cluster, servers);
     StepSignature signature(demand, question);
     FailedQuestion failed{question};
     std::string advice;
@@ -594,9 +595,11 @@ void Timeline::carry_out(const MeasureFigure& measure, const Step& step) {
         return parts_.meter.record(measure.name, time);
     }
     const Expect& question = *measure.question;
-    const bool holds = is_true(question, parts_.questions, servers_);
+    const std::optional<bool> holds = truth_of(question, parts_.questions, servers_);
+    if (measure.is_share && !holds)
+        return void(fail(step, failure_of(Demand::Now, question, parts_.questions, servers_)));
     const uint64_t value = measure.is_share
-                               ? (holds ? 100 : 0)
+                               ? (holds == true ? 100 : 0)
                                : parts_.questions.answer(question.metric, question.since_mark);
     checks_.on_held(position_of(step), CheckForm::Measure, value);
     if (value > INT64_MAX / kMillion) {
@@ -654,6 +657,7 @@ bool Timeline::fail(const Step& step, const Failure& failure) {
         excuse = parts_.questions.majority_healthy() && !is_forming()
                      ? "the cluster is not stuck, so give this step a bound with within"
                      : "no majority works and is connected, so end a fault before this step";
+    if (failure.is_not_shown) excuse = "a server has not shown what this condition asks for";
     if (!excuse.empty() && !failure.is_timeless) {
         parts_.findings.unknown(kTimelineRule, message + "; " + excuse, number_of(step));
         if (!first_failure_) first_failure_ = failure;

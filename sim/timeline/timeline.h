@@ -97,6 +97,7 @@ class Timeline {
         std::string excuse = {};     // why it does not count for real servers; empty: it does
         bool is_timeless = false;    // no delay of a machine excuses it
         bool is_undecided = false;
+        bool is_not_shown = false;  // the servers have not shown whether the condition holds
     };
     struct Progress {
         uint64_t reached = 0;  // the sum of the counts that a condition waits for

@@ -30,12 +30,8 @@ ClientSession::Options session_options(const World& world, const WorkloadSetup& 
     options.request_timeout = setup.request_timeout;
     options.operation_timeout = std::max(setup.operation_timeout, timeout_min);
     options.keep_alive = setup.keep_alive;
+    options.gives_up_in_doubt = !world.node(0).capabilities().uses_our_machine;
     return options;
-}
-
-bool is_store_that_promises_service(World& world) {
-    const Capabilities can = world.node(0).capabilities();
-    return !can.uses_our_machine && can.replaces_leaders;
 }
 
 std::string query_of(const std::string& key) {
@@ -224,6 +220,9 @@ void Client::wake() {
 
 void Client::on_reply(ClientReply reply) {
     if (!hears_) return;  // the reply came too late
+    // A store says this to the repetition of a write that it may still answer.
+    if (reply.status == ReplyStatus::Unknown && awaits_late_answer_ && !session_.had_no_effect())
+        return;
     if (owner_.observer_ != nullptr) owner_.observer_->on_answer(position_, reply);
     if (reply.request == request_) {
         answered_in_ = owner_.world_.reply_sent_in();
@@ -325,6 +324,8 @@ void Client::carry_out(const Extra& operation, bool counted) {
     session_.stick(operation.stick);
     patience_ = operation.patience;
     attempt_ = {};
+    awaits_late_answer_ =
+        !operation.may_give_up && !owner_.world_.node(0).capabilities().uses_our_machine;
     if (operation.keeps_alive && counted) --owner_.counts_.open;
     attempt_.answered = operation.keeps_alive
                             ? probe_keep_alive()
@@ -384,10 +385,6 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements
     const uint64_t duplicated = owner_.world_.network().duplicated();
     const std::optional<std::string> reply = talk(call);
     if (reply && text_) text_->heard(*reply);
-    // A store gets a write only once, and a server whose disk hangs may keep it. The repetitions
-    // may go round all servers, so each write would begin at that one again.
-    if (!reply && !call.read_only() && is_store_that_promises_service(owner_.world_))
-        session_.prefer(ServerId(1 + static_cast<uint32_t>(invoked_ % owner_.world_.servers())));
 
     CHECK(open_);  // an operation completes once
     CHECK(owner_.counts_.open > 0);
@@ -420,6 +417,7 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements
             owner_.observer_->on_no_effect(operations[place]);
     }
     if (ok && kind_.is_probe) {
+        attempt_.reply = *reply;
         owner_.probe_answered_ = true;
         owner_.unread_.erase(call.body);
     } else if (ok && call.kind == Call::Kind::Watch) {
@@ -623,9 +621,10 @@ bool Clients::has_unsent() const {
     return in_turn != clients_.back() && in_turn && in_turn->has_unsent();
 }
 
-void Clients::start_probe() {
+void Clients::start_probe(ServerId first) {
     if (!clients_.back()->free()) return;
-    clients_.back()->invoke({extra_command(key_of_probe(), "healed"), ServerId(), false});
+    clients_.back()->invoke(
+        {.command = extra_command(key_of_probe(), "healed"), .first = first, .may_give_up = true});
 }
 
 // A write to a key that must be read back would hide that its value was lost.

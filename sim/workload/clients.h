@@ -78,12 +78,14 @@ class Client final : public ClientTransport, private PatientLane::Host {
         // Only for the probe. It waits so long for the first server; zero: as for any other.
         Duration patience = {};
         bool keeps_alive = false;  // instead of `command`
+        bool may_give_up = false;  // a write to a store, as early as a client of the workload
     };
     // Of the last extra operation.
     struct Attempt {
         bool answered = false;
         std::optional<ReplyStatus> first_reply = {};  // within Extra::patience
         // Only for the probe.
+        std::string reply = {};
         ServerId served_by = {};
         std::set<ServerId> refused_by = {};
     };
@@ -166,6 +168,7 @@ class Client final : public ClientTransport, private PatientLane::Host {
     bool hears_ = false;  // accepts replies, for an operation or for its session
     bool idle_ = false;   // waits until wake() is called
     bool wants_reply_ = false;
+    bool awaits_late_answer_ = false;  // see Extra::may_give_up
     Instant deadline_ = Instant::never();
     Instant armed_at_ = Instant::never();
     uint32_t armed_token_ = 0;
@@ -241,8 +244,8 @@ class Clients final : public ClientPort {
     [[nodiscard]] bool invoke_now(Client::Extra operation);
     // Invokes an operation at the first extra client, after all earlier ones given to that client.
     void invoke_in_turn(Client::Extra operation);
-    // Starts the probe, which is a put, unless one is in progress.
-    void start_probe();
+    // Starts the probe, which is a put, unless one is in progress. It asks `first` first, or any.
+    void start_probe(ServerId first = {});
     bool probe_answered() const { return probe_answered_; }
     void forget_probe() { probe_answered_ = false; }
     // Lets the probe read each key that was written to a whole store, or drawn with new_keys_every.

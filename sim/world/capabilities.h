@@ -1,6 +1,6 @@
-// What a system under test can do: our own core, a library (core/system), or real servers. This is
-// the only statement of it. All other code asks for a capability, not for the kind of the system.
-// What a scenario needs is in sim/setup/needs.h.
+// What a system under test can show and do: our own core, a library (core/system), an executable,
+// or real servers. This is the only statement of it. All other code asks for a capability, not for
+// the kind of the system. What a scenario needs is in sim/setup/needs.h.
 #pragma once
 
 namespace wavetank {
@@ -67,6 +67,52 @@ struct LibraryExports {
                                                         &LibraryExports::cas};
 };
 
+// What is known of an executable, from its command and from its trial run
+// (tools/runner/executable/executable_trial.h). What they have not shown is false.
+struct ExecutableTraits {
+    // --- The lines that it prints ---
+    bool shows_leaders = false;     // each win, with its term
+    bool shows_candidates = false;  // each candidacy
+    bool shows_followers = false;   // a pattern is for the end of these two roles,
+    bool has_followed = false;      // and it has matched a line
+    bool shows_votes = false;
+    bool shows_commit = false;  // each new commit index, on each server
+    bool reports = false;       // by the report line, which promises durable terms and votes
+
+    // --- What it does ---
+    bool cas = false;
+    bool syncs_files = false;
+    bool uses_sockets = false;
+    bool replicates = false;              // each server sends data to another one
+    bool takes_election_timeout = false;  // these two: its command has the placeholder
+    bool takes_heartbeat_interval = false;
+
+    static constexpr bool ExecutableTraits::*kFields[] = {
+        &ExecutableTraits::shows_leaders,
+        &ExecutableTraits::shows_candidates,
+        &ExecutableTraits::shows_followers,
+        &ExecutableTraits::has_followed,
+        &ExecutableTraits::shows_votes,
+        &ExecutableTraits::shows_commit,
+        &ExecutableTraits::reports,
+        &ExecutableTraits::cas,
+        &ExecutableTraits::syncs_files,
+        &ExecutableTraits::uses_sockets,
+        &ExecutableTraits::replicates,
+        &ExecutableTraits::takes_election_timeout,
+        &ExecutableTraits::takes_heartbeat_interval};
+
+    // Only the new command of an upgrade has it, so clients cannot use it.
+    bool gains_cas = false;
+
+    // What both commands of an upgrade have.
+    ExecutableTraits upgraded_to(const ExecutableTraits& later) const {
+        ExecutableTraits both{.gains_cas = !cas && later.cas};
+        for (const auto field : kFields) both.*field = this->*field && later.*field;
+        return both;
+    }
+};
+
 // All are false until a system says otherwise, so a scenario that needs a new one is refused.
 struct Capabilities {
     // --- Its world ---
@@ -91,11 +137,17 @@ struct Capabilities {
     // --- What it shows ---
     // Its core and what it has stored can be read: HostedServer::replica and disk.
     bool shows_core = false;
-    bool shows_state = false;    // role and term
-    bool shows_indexes = false;  // the last, the committed and the applied one
-    bool shows_leader = false;   // whom a server takes for the leader
+    bool shows_state = false;       // each leader, with its term
+    bool shows_candidates = false;  // otherwise ServerFacts takes a candidate for a follower
+    bool shows_followers = false;   // otherwise a former leader seems to go on leading
+    bool shows_votes = false;
+    bool shows_durable_terms = false;  // a term or vote that it has shown survives a crash
+    bool shows_indexes = false;        // the last, the committed and the applied one
+    bool shows_leader = false;         // whom a server takes for the leader
     bool shows_log = false;
     bool shows_only_applied = false;  // its commit and last index are copies of the applied one
+    bool shows_only_commit = false;   // its last and applied index are copies of the commit index
+    bool shows_life = false;          // HostedServer::last_message
 
     // --- What it has of Raft ---
     // It replicates our state machines. Otherwise it is a whole key-value store with fewer
@@ -121,7 +173,11 @@ struct Capabilities {
     bool backups = false;  // also restore and recovery
 
     // --- How it behaves ---
-    bool known_timeouts = false;  // it has no others than those of the scenario
+    // Its servers are told these options of the scenario.
+    bool takes_election_timeout = false;
+    bool takes_heartbeat_interval = false;
+    bool takes_other_options = false;  // the longest election timeout, and when to take snapshots
+    bool known_timeouts = false;       // it has no others than those of the scenario
     // It serves clients while a majority works, so it replaces a leader that cannot.
     bool replaces_leaders = false;
     bool completes_admin_requests = false;  // in a healthy cluster
@@ -144,6 +200,10 @@ constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
             .initial_state = true,
             .shows_core = true,
             .shows_state = true,
+            .shows_candidates = true,
+            .shows_followers = true,
+            .shows_votes = true,
+            .shows_durable_terms = true,
             .shows_indexes = true,
             .shows_leader = true,
             .shows_log = true,
@@ -162,6 +222,9 @@ constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
             .member_roles = true,
             .lease_reads = true,
             .backups = true,
+            .takes_election_timeout = true,
+            .takes_heartbeat_interval = true,
+            .takes_other_options = true,
             .known_timeouts = true,
             .replaces_leaders = true,
             .completes_admin_requests = true};
@@ -169,6 +232,7 @@ constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
 
 constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
     const bool must_show = !has.operation || has.entry;
+    const bool shows_state = must_show || has.habits.shows_term;
     return {.simulated = true,
             .own_clocks = has.own_clocks,
             .hold_ups = has.hold_ups,
@@ -176,7 +240,11 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
             .has_files = true,
             .disk_errors = has.disk_errors || has.habits.syncs_files,
             .disk_damage = has.disk_damage,
-            .shows_state = must_show || has.habits.shows_term,
+            .shows_state = shows_state,
+            .shows_candidates = shows_state,
+            .shows_followers = shows_state,
+            .shows_votes = shows_state,
+            .shows_durable_terms = shows_state,
             .shows_indexes = must_show || (has.habits.shows_term && has.habits.shows_indexes),
             .shows_log = has.entry,
             .shows_only_applied = !has.indexes,
@@ -188,8 +256,35 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
             .own_removal = has.leader_removal,
             .learners = has.order && has.learners,
             .demotion = has.order && has.learners && has.demotion,
+            .takes_election_timeout = true,
+            .takes_heartbeat_interval = true,
+            .takes_other_options = true,
             .replaces_leaders = has.replaces_leaders,
             .completes_admin_requests = has.order && has.completes_orders,
+            .may_wait_for_write = true,
+            .queues_inputs = true};
+}
+
+constexpr Capabilities capabilities_of_executable(const ExecutableTraits& has) {
+    return {.simulated = true,
+            .own_clocks = true,
+            .sockets = has.uses_sockets,
+            .has_files = true,
+            .disk_errors = has.syncs_files,
+            .shows_state = has.shows_leaders,
+            .shows_candidates = has.shows_candidates,
+            .shows_followers = has.shows_followers,
+            .shows_votes = has.shows_votes,
+            .shows_durable_terms = has.reports,
+            .shows_indexes = has.shows_commit,
+            .shows_only_commit = true,
+            .shows_life = has.replicates,
+            .cas = has.cas,
+            .old_ids = true,
+            .transfers = true,
+            .own_removal = true,
+            .takes_election_timeout = has.takes_election_timeout,
+            .takes_heartbeat_interval = has.takes_heartbeat_interval,
             .may_wait_for_write = true,
             .queues_inputs = true};
 }
@@ -197,6 +292,8 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
 // They show only their status.
 constexpr Capabilities capabilities_of_real_servers(bool on_this_machine) {
     return {.shows_state = true,
+            .shows_candidates = true,
+            .shows_followers = true,
             .shows_indexes = true,
             .shows_leader = true,
             .uses_our_machine = true,
@@ -211,6 +308,9 @@ constexpr Capabilities capabilities_of_real_servers(bool on_this_machine) {
             .demotion = true,
             .member_roles = true,
             .backups = true,
+            .takes_election_timeout = true,
+            .takes_heartbeat_interval = true,
+            .takes_other_options = true,
             .known_timeouts = true,
             .replaces_leaders = true,
             .completes_admin_requests = true};

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "core/base/result.h"
+#include "core/base/time.h"
 #include "core/env/client_messages.h"
 #include "core/raft/input.h"
 #include "sim/disk/disk_change.h"
@@ -69,7 +70,11 @@ class HostedServer {
     // True if it stops although its disk is sound. It is then started again at once.
     virtual bool stops_on_purpose() const { return false; }
     virtual ServerFacts facts() const = 0;
-    // The same, but also if a change may be half done. No rule is judged by them.
+    // False until this start has shown a term or a role. Its facts are then only fillers.
+    virtual bool has_shown_state() const { return true; }
+    // With Capabilities::shows_life: when its own code has last sent data to another server.
+    virtual std::optional<Instant> last_message() const { return std::nullopt; }
+    // The same as `facts`, but also if a change may be half done. No rule is judged by them.
     virtual ServerFacts latest_facts() const { return facts(); }
     // Of the last entry of its log; zero if that is not known.
     virtual Term last_term() const { return {}; }

@@ -64,6 +64,10 @@ class Node {
     // Facts that every Raft implementation can provide. Requires running().
     ServerFacts facts() const { return server_->facts(); }
     ServerFacts latest_facts() const { return server_->latest_facts(); }
+    bool has_shown_state() const { return server_->has_shown_state(); }
+    std::optional<Instant> last_message() const {
+        return running_ ? server_->last_message() : std::nullopt;
+    }
     Term last_term() const { return server_->last_term(); }
     ServerId known_leader() const { return server_->known_leader(); }
     bool is_new_leader() const { return server_->is_new_leader(); }

@@ -393,11 +393,12 @@ std::vector<std::pair<std::string, std::string>> options_of(const SystemSetup& s
     add("--system", system.library);
     if (system.library.empty()) add("--exec", executable.command);
     add("--upgrade", system.upgrade);
-    if (!system.library.empty()) return options;
-    add("--client", executable.client);
-    add("--client-exec", executable.client_command);
-    for (const std::string& each : executable.http) add("--http", each);
-    for (const std::string& each : executable.status) add("--status", each);
+    if (system.library.empty()) {
+        add("--client", executable.client);
+        add("--client-exec", executable.client_command);
+        for (const std::string& each : executable.http) add("--http", each);
+        for (const std::string& each : executable.status) add("--status", each);
+    }
     for (const std::string& each : executable.folders) add("--read", each);
     return options;
 }

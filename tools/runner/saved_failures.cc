@@ -8,8 +8,11 @@
 #include <map>
 
 #include "core/base/text.h"
+#include "reports/causes.h"
 #include "reports/stored/failure_folder.h"
 #include "sim/record/oracles.h"
+#include "sim/setup/rule_needs.h"
+#include "tools/runner/executable/executable_trial.h"
 #include "tools/runner/executable/saved_executable.h"
 #include "tools/runner/executable/system_file.h"
 
@@ -29,24 +32,38 @@ Error needs(const std::string& file, const std::string& what) {
     return Error{printable(fmt::format("'{}' is a run with {}", file, what))};
 }
 
-// `given` is no library and no executable.
+// `loaded` has the servers of earlier files.
 Result<SystemSetup> executable_of(const LoadedScenario& file, const ScenarioOrigin& origin,
-                                  const SystemSetup& given,
+                                  const Runner& runner,
                                   std::map<std::string, SystemSetup>* loaded) {
-    const std::string key = words_of({.upgrade = origin.upgrade, .executable = origin.executable});
+    const SystemSetup given = runner.engine().system();
+    const bool has_block = !origin.executable.command.empty();
+    const auto of_file = [&](const Error& error) {
+        return Error{printable("'" + file.file + "' " + error.message)};
+    };
+    const Result<SystemSetup> untried = has_block ? with_options(origin, given) : given;
+    if (!untried.ok()) return of_file(untried.error());
+    const std::string key = words_of(untried.value());
+    if (given.traits && key == words_of(given)) return given;
     if (loaded->contains(key)) return loaded->at(key);
-    const Result<SystemSetup> system = load_saved_executable(origin, given.executable.folders);
-    if (!system.ok()) return Error{printable("'" + file.file + "' " + system.error().message)};
+    const Duration timeout = runner.options().timeout;
+    const Result<SystemSetup> system =
+        has_block ? load_saved_executable(origin, given, timeout)
+                  : load_executable(given.executable, given.upgrade, timeout);
+    if (!system.ok()) return has_block ? of_file(system.error()) : system.error();
     return (*loaded)[key] = system.value();
 }
 
-// The servers for a file; `loaded` has those of earlier files.
-Result<SystemSetup> system_of(const LoadedScenario& file, const SystemSetup& given,
+Result<SystemSetup> system_of(const LoadedScenario& file, const Runner& runner,
                               std::map<std::string, SystemSetup>* loaded) {
+    const SystemSetup given = runner.engine().system();
     const ScenarioOrigin origin = origin_of(file.text);
-    if (given.is_executable()) return given;
-    if (!origin.executable.command.empty())
-        return given.empty() ? executable_of(file, origin, given, loaded) : given;
+    const bool has_block = !origin.executable.command.empty();
+    if (!given.library.empty() && (given.is_executable() || has_block)) return given;
+    if (given.is_executable() || has_block)
+        return executable_of(file, with_block_of_system(origin, file.file), runner, loaded);
+    if (auto error = refuse_options(given.executable); error && origin.system.empty())
+        return *error;
     SystemSetup wanted = given;
     for (const auto& [saved, path] :
          {std::pair{&origin.system, &wanted.library}, {&origin.upgrade, &wanted.upgrade}}) {
@@ -59,7 +76,8 @@ Result<SystemSetup> system_of(const LoadedScenario& file, const SystemSetup& giv
     if (key == words_of(given)) return given;
     if (loaded->contains(key)) return loaded->at(key);
     const Result<SystemSetup> system = load_system_file(
-        {wanted.library, wanted.upgrade.empty() ? std::nullopt : std::optional(wanted.upgrade)});
+        {wanted.library, wanted.upgrade.empty() ? std::nullopt : std::optional(wanted.upgrade)},
+        given.executable);
     if (!system.ok()) return needs(file.file, system.error().message);
     return (*loaded)[key] = system.value();
 }
@@ -69,6 +87,7 @@ Result<SystemSetup> system_of(const LoadedScenario& file, const SystemSetup& giv
 ScenarioOrigin origin_of_run(const Runner& runner, const SystemSetup& system,
                              const RunRecord& record) {
     std::error_code none;
+    const Finding* failure = record.verdict() == Verdict::Fail ? main_finding(record) : nullptr;
     return {
         .system = short_path(system.library),
         .upgrade = system.is_executable() ? system.upgrade : short_path(system.upgrade),
@@ -79,7 +98,40 @@ ScenarioOrigin origin_of_run(const Runner& runner, const SystemSetup& system,
         .check_determinism =
             std::ranges::count(record.findings, kDeterminismRule, &Finding::oracle) > 0,
         .executable = system.library.empty() && !system.empty() ? system.executable : Executable(),
-        .inputs = system.inputs};
+        .inputs = system.inputs,
+        .needs = system.empty() || failure == nullptr
+                     ? std::vector<std::string>()
+                     : names_of_needs(system.can(), failure->oracle)};
+}
+
+ScenarioOrigin with_block_of_system(ScenarioOrigin origin, const std::string& file) {
+    if (origin.system.empty()) return origin;
+    const Result<std::string> path = find_library(origin.system, origin, file);
+    const Result<Executable> block = path.ok() ? executable_in(path.value()) : path.error();
+    if (!block.ok() || block.value().command.empty()) return origin;
+    origin.system.clear();
+    origin.executable = block.value();
+    return origin;
+}
+
+std::optional<Error> apply_options(Runner& runner) {
+    const SystemSetup given = runner.engine().system();
+    if (!given.is_executable()) return refuse_options(given.executable);
+    if (given.traits) return std::nullopt;
+    const Result<SystemSetup> system =
+        load_executable(given.executable, given.upgrade, runner.options().timeout);
+    if (!system.ok()) return system.error();
+    runner.use_system(system.value());
+    return std::nullopt;
+}
+
+std::string lost_need(const ScenarioOrigin& origin, const SystemSetup& system) {
+    for (const std::string& need : origin.needs) {
+        if (has_need_named(system.can(), need)) continue;
+        return printable(fmt::format(
+            "it failed in a system with {}, which this one does not show or have", need));
+    }
+    return "";
 }
 
 Result<std::string> find_library(const std::string& library, const ScenarioOrigin& origin,
@@ -142,12 +194,13 @@ std::optional<Error> apply_libraries(Runner& runner, std::vector<LoadedScenario>
     const SystemSetup given = runner.engine().system();
     std::map<std::string, SystemSetup> loaded;
     for (LoadedScenario& file : *files) {
-        const Result<SystemSetup> system = system_of(file, given, &loaded);
+        const Result<SystemSetup> system = system_of(file, runner, &loaded);
         if (!system.ok()) return system.error();
         warn_of_other_inputs(origin_of(file.text), system.value(), file.file);
-        const std::string words = words_of(system.value());
-        for_all &= words != words_of(given) && loaded.size() == 1;
-        if (words == words_of(given)) continue;
+        const bool is_given = words_of(system.value()) == words_of(given) &&
+                              system.value().traits.has_value() == given.traits.has_value();
+        for_all &= !is_given && loaded.size() == 1;
+        if (is_given) continue;
         runner.use_system(system.value(), file.file);
         Result<Setup> setup = runner.engine().parse(file.text, file.file);
         if (!setup.ok()) return setup.error();
@@ -155,7 +208,13 @@ std::optional<Error> apply_libraries(Runner& runner, std::vector<LoadedScenario>
         setup.value().measure = file.setup.measure;
         file.setup = std::move(setup.value());
     }
-    if (for_all && !loaded.empty()) runner.use_system(loaded.begin()->second);
+    // What the trial run of --exec has shown holds for the command, even if some files add to it.
+    const bool is_untried = given.is_executable() && !given.traits;
+    if (is_untried && loaded.contains(words_of(given))) {
+        runner.use_system(loaded.at(words_of(given)));
+    } else if (for_all && !loaded.empty()) {
+        runner.use_system(loaded.begin()->second);
+    }
     return std::nullopt;
 }
 

@@ -27,8 +27,18 @@ Result<std::string> find_library(const std::string& library, const ScenarioOrigi
 std::optional<Error> apply_checks(Runner& runner, const ScenarioOrigin& origin,
                                   const std::string& file);
 
-// Gives each file the servers of its origin, and parses it again. A library that the runner has
-// replaces the saved one. With `for_all`, the runner takes the servers that all files agree on.
+// The same origin, with the block `executable` of its --system file instead of that file.
+ScenarioOrigin with_block_of_system(ScenarioOrigin origin, const std::string& file);
+
+// For runs without a file, which could add to the options: makes the trial run of --exec.
+std::optional<Error> apply_options(Runner& runner);
+
+// Why a run of this system cannot show that the failure with this origin is cured; empty if it can.
+std::string lost_need(const ScenarioOrigin& origin, const SystemSetup& system);
+
+// Gives each file the servers of its origin, and parses it again. A library or command that the
+// runner has replaces the saved one. With `for_all`, the runner takes the servers that all files
+// agree on.
 std::optional<Error> apply_libraries(Runner& runner, std::vector<LoadedScenario>* files,
                                      bool for_all);
 

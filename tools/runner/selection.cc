@@ -17,6 +17,7 @@
 #include "scenarios/language/settings.h"
 #include "sim/run/unmet_settings.h"
 #include "sim/setup/needs.h"
+#include "sim/setup/rule_needs.h"
 #include "tools/runner/saved_failures.h"
 #include "tools/runner/scenario_libraries.h"
 #include "tools/runner/wanted_runs.h"
@@ -33,7 +34,7 @@ bool has_ignored_setting(const LoadedScenario& file) {
             return !(can.*need.of) && !need.field.empty() && path.starts_with(need.field);
         };
         const auto ignores = [&](const Unmet& unmet) {
-            return unmet.why.find(" " + path.substr(path.rfind('.') + 1) + ";") != unmet.why.npos;
+            return ("." + unmet.key).ends_with("." + path.substr(path.rfind('.') + 1));
         };
         return std::ranges::any_of(needs_of(file.setup), refuses) ||
                std::ranges::any_of(unsupported_settings(file.setup), ignores);
@@ -145,10 +146,15 @@ bool is_saved_failure(const LoadedScenario& file) {
     return file.recorded_seed || (origin != ScenarioOrigin() && !is_in_library(file.file));
 }
 
-// A library has lost a fault that it had when it failed, so a pass does not show that it is cured.
-// Clocks do not count, because earlier releases drew them also for libraries that they never reach.
-void doubt_without_faults(const LoadedScenario& file, std::vector<Requirement>* results) {
+// A system has lost a check or a fault that it had when it failed, so a pass does not show that it
+// is cured. Clocks do not count, because earlier releases drew them also for libraries that they
+// never reach.
+void doubt_cure(const LoadedScenario& file, std::vector<Requirement>* results) {
     const ScenarioOrigin origin = origin_of(file.text);
+    if (std::string lost = lost_need(origin, file.setup.system); !lost.empty()) {
+        results->push_back({RequirementKind::OfFile, file.setup.name, file.file, "needs",
+                            Requirement::State::Open, std::move(lost)});
+    }
     if (file.setup.is_from_file || (origin.system.empty() && origin.executable.command.empty()))
         return;
     for (const Unmet& lost : file.setup.system.left_out) {
@@ -167,7 +173,7 @@ std::optional<Error> leave_out(const Engine& engine, const Selection& selection,
     std::string example;
     std::erase_if(*files, [&](const LoadedScenario& file) {
         const std::string need = engine.need_of(file.setup);
-        if (need.empty()) doubt_without_faults(file, &out->skipped);
+        if (need.empty()) doubt_cure(file, &out->skipped);
         if (need.empty()) return false;
         const bool is_owed = selection.strict_skipped || is_named(file, selection) ||
                              (is_saved_failure(file) && !engine.system().real);
@@ -244,7 +250,13 @@ Result<SelectedScenarios> load_selection(Runner& runner, const Selection& select
     }
     const std::vector<KnownFailure> of_all = added_by(selection.known, {});
     for (const KnownFailure& failure : of_all) out.known.declare(failure, "");
+    if (selection.swarm || selection.is_for_other_builds) {
+        if (auto error = apply_options(runner)) return *error;
+    }
     if (selection.swarm) {
+        out.known.set_checked([&](const KnownFailures::Declared& each) {
+            return can_check(runner.engine().system().can(), each.failure.rule);
+        });
         out.head = "scenarios drawn by the swarm\n";
         out.scenarios.push_back({.name = kSwarmName,
                                  .file = "",
@@ -269,6 +281,12 @@ Result<SelectedScenarios> load_selection(Runner& runner, const Selection& select
         out.left_out += counted(count, "scenario is", "scenarios are") + " left out by name\n";
     }
     for (LoadedScenario& file : files) add_known(selection.known, &file, &out.known);
+    out.known.set_checked([&](const KnownFailures::Declared& each) {
+        return std::ranges::any_of(files, [&](const LoadedScenario& file) {
+            return (each.file.empty() || each.file == file.file) &&
+                   can_check(file.setup.system.can(), each.failure.rule);
+        });
+    });
     if (selection.matrix) return load_matrix(engine, selection, files, std::move(out));
     for (LoadedScenario& file : files) {
         const std::string name = file.setup.name;

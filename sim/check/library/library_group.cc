@@ -31,16 +31,16 @@ void LibraryGroup::finish(const FinalState& state) {
 }
 
 void LibraryGroup::list_checks(Checks& checks) const {
-    constexpr std::string_view kNotShown = "the library has not shown them";
-    checks.made_if(saw_leader_, "leaders", kNotShown);
-    checks.made_if(saw_applied_, "the entries that servers apply", kNotShown);
-    checks.made_if(saw_term_, "terms", kNotShown);
+    using enum CheckReason;
+    checks.made_if(saw_leader_, "leaders", StateNotShown);
+    checks.made_if(saw_applied_, "the entries that servers apply", AppliedNotShown);
+    checks.made_if(saw_term_, "terms", StateNotShown);
     if (only_applied_ && !saw_vote_)
         return checks.skipped("the servers' own variables", "they are private");
-    checks.made_if(saw_vote_, "votes", kNotShown);
-    checks.made_if(saw_log_, saw_log_ && !saw_commit_ ? "logs" : "logs and commits", kNotShown);
-    if (saw_log_ && !saw_commit_) checks.skipped("commits", kNotShown);
-    checks.skipped("disks, messages and timers", "a library does not show them");
+    checks.made_if(saw_vote_, "votes", StateNotShown);
+    checks.made_if(saw_log_, saw_log_ && !saw_commit_ ? "logs" : "logs and commits", LogNotShown);
+    if (saw_log_ && !saw_commit_) checks.skipped("commits", StateNotShown);
+    checks.skipped("disks, messages and timers", NeverShown);
 }
 
 }  // namespace wavetank

@@ -149,8 +149,7 @@ std::string why_waits_are_unlimited(const Setup& setup) {
     if (const Capabilities can = setup.system.can(); !can.replaces_leaders) {
         if (setup.system.is_executable()) return "the timeouts of the executable are not known";
         const std::string reason = "the timeouts of the library are not known";
-        // The kits for the MIT course and for Maelstrom have no adapter that a user could change.
-        if (can.shows_only_applied || !can.uses_our_machine) return reason;
+        if (missing_promise_of_service(can) == CheckReason::Other) return reason;
         return reason + "; if it takes them from the host and has check-quorum, " +
                (can.own_clocks ? "declare WT_REPLACES_USELESS_LEADERS in wavetank_traits"
                                : "set wavetank.ReplacesUselessLeaders");
@@ -164,6 +163,13 @@ std::string why_waits_are_unlimited(const Setup& setup) {
 }
 
 }  // namespace
+
+// The kits for the MIT course and for Maelstrom have no adapter that a user could change.
+CheckReason missing_promise_of_service(const Capabilities& can) {
+    if (can.replaces_leaders || can.shows_only_applied || !can.uses_our_machine)
+        return CheckReason::Other;
+    return can.own_clocks ? CheckReason::ServiceNotPromised : CheckReason::ServiceNotPromisedInGo;
+}
 
 bool leaders_can_win(const Setup& setup) {
     if (usual_round_trip(setup).unloaded() >= setup.options.election_timeout_min) return false;
@@ -217,12 +223,14 @@ ClientDuties::Setup client_duties_of(const Setup& setup) {
             .keep_alive = stops ? Duration() : workload.keep_alive};
 }
 
-// When a patient client must repeat a request is a matter of PatienceRules.
+// When a patient client must repeat a request is a matter of PatienceRules. The client of a store
+// may give up a write at any time.
 ClientRules::Setup client_rules_of(const Setup& setup) {
+    const bool must_persist = setup.system.can().uses_our_machine;
     return {.servers = setup.servers,
             .clients = streams(setup.workload),
             .request_timeout = std::max(setup.workload.request_timeout, time_with_leader(setup)),
-            .operation_timeout = setup.workload.operation_timeout,
+            .operation_timeout = must_persist ? setup.workload.operation_timeout : Duration(),
             .pause_max = std::max(largest_latency(setup.workload.backoff), kBackoffMin)};
 }
 

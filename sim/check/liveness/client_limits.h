@@ -20,6 +20,8 @@ bool every_server_can_win(const Setup& setup);
 bool has_time_to_spare(const Setup& setup);
 
 ServiceJudge::Setup service_of(const Setup& setup);
+// The promise with which an adapter would get the waits of clients checked; Other if there is none.
+CheckReason missing_promise_of_service(const Capabilities& can);
 ClientRules::Setup client_rules_of(const Setup& setup);
 ClientDuties::Setup client_duties_of(const Setup& setup);
 

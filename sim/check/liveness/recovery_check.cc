@@ -175,6 +175,13 @@ bool RecoveryCheck::phase_done() {
         case Phase::Rest:
             break;
     }
+    if (const ServerId silent = silent_member()) {
+        // Some Rafts are silent while they are idle.
+        if (world_.now() < next_write_) return false;
+        clients_.start_probe(silent);
+        next_write_ = world_.now() + setup_.options.election_timeout_max;
+        return false;
+    }
     if (!can_.shows_state) return clients_.quiet();
     if (can_.may_wait_for_write) write_if_needed();
     return questions_.at_rest() && !faults_.replacing();
@@ -294,7 +301,11 @@ void RecoveryCheck::list_checks(Checks& checks) const {
     if (!can_.shows_indexes)
         checks.skipped("that every server catches up", "the servers do not show their indexes");
     const char* why = why_no_admin_requests();
-    if (why != nullptr && *why != '\0') checks.skipped("admin requests after the recovery", why);
+    if (why == nullptr || *why == '\0') return;
+    const CheckReason reason = can_.completes_admin_requests ? CheckReason::Other
+                               : can_.own_clocks             ? CheckReason::OrdersNotPromised
+                                                             : CheckReason::OrdersNotPromisedInGo;
+    checks.skipped("admin requests after the recovery", why, reason);
 }
 
 // A client writes again if the cluster has waited for that during a whole election timeout. Such a
@@ -307,6 +318,16 @@ void RecoveryCheck::write_if_needed() {
     if (waits && world_.now() < next_write_) return;
     if (waits) clients_.start_probe();
     next_write_ = world_.now() + setup_.options.election_timeout_max;
+}
+
+// Each member of a Raft answers its leader. A refusal to a client shows less, because it may come
+// from another thread or program.
+ServerId RecoveryCheck::silent_member() const {
+    if (!can_.shows_life || world_.servers() == 1) return {};
+    for (const ServerId id : present_configuration(world_).all()) {
+        if (world_.node(id.value() - 1).last_message() < began_) return id;
+    }
+    return {};
 }
 
 RecoveryCheck::Stall RecoveryCheck::stall() const {
@@ -339,6 +360,10 @@ RecoveryCheck::Stall RecoveryCheck::stall() const {
     } else if (phase_ == Phase::Operator) {
         what = fmt::format("{}, {} after the operator's first request", parts_.requests.missing(),
                            to_string(phase_time_));
+    } else if (const ServerId silent = silent_member()) {
+        what = fmt::format("server {} has sent nothing to another server within {}", silent.value(),
+                           to_string(owed.caught_up_within));
+        subject.add(silent);
     } else if (!can_.shows_state) {
         what = fmt::format("{} operations are still open after {}", clients_.counts().open,
                            to_string(owed.caught_up_within));

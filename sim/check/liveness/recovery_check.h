@@ -102,6 +102,8 @@ class RecoveryCheck {
     // Null if they must succeed.
     const char* why_no_admin_requests() const;
     void write_if_needed();
+    // The first member that has sent nothing to another one in the recovery; zero if there is none.
+    ServerId silent_member() const;
     Stall stall() const;
     Stall failure() const;  // after has_failed
     Stall with_what_repeats(Stall stall) const;

@@ -57,7 +57,7 @@ ServiceProbe::ServiceProbe(const Setup& setup, World& world, Clients& clients, u
       clients_(clients),
       world_(world),
       client_(clients.prober()),
-      first_serves_(!setup.system.can().shows_state),
+      first_serves_(!setup.system.can().shows_state && !setup.system.can().shows_life),
       patience_(WorkloadSetup().request_timeout + usual_round_trip(setup).command()),
       patience_max_(patience_ * 8),
       pause_(std::min(setup.workload.think.base, milliseconds(20))),
@@ -126,18 +126,36 @@ void ServiceProbe::take_small_write(const Client::Attempt& attempt) {
     if (is_size_refused_) plan(0);
 }
 
+// Returns false if the first server must be asked again, because it has to reply.
+bool ServiceProbe::take_from_first(const Client::Attempt& attempt) {
+    first_serves_ |= attempt.first_reply == ReplyStatus::Ok;
+    if (!attempt.first_reply && (first_serves_ || current_leader(world_) == first_.value() - 1)) {
+        patience_ = std::min(patience_ * 2, patience_max_);
+        return false;
+    }
+    Request& request = left_.front();
+    request.was_ignored = !attempt.first_reply;
+    request.skips_first =
+        !attempt.answered && !setup_.system.can().uses_our_machine &&
+        attempt.first_reply.value_or(ReplyStatus::Unknown) == ReplyStatus::Unknown;
+    if (request.skips_first) request.operation.first = serving_;
+    return true;
+}
+
 void ServiceProbe::take(const Client::Attempt& attempt) {
     if (small_write_) return take_small_write(attempt);
     note_server(attempt);
-    first_serves_ |= attempt.first_reply == ReplyStatus::Ok;
     Request& request = left_.front();
     request.was_answered |= attempt.answered;
-    if (!attempt.first_reply && (first_serves_ || current_leader(world_) == first_.value() - 1)) {
-        patience_ = std::min(patience_ * 2, patience_max_);
+    if (request.skips_first) {
+        request.operation.first = ServerId();
+    } else if (!take_from_first(attempt)) {
         return;
     }
     if (!attempt.answered) return try_small_write(attempt);
-    if (!attempt.first_reply) ignored_.push_back(std::move(request));
+    request.skips_first = false;
+    request.operation.first = first_;
+    if (request.was_ignored) ignored_.push_back(std::move(request));
     left_.pop_front();
     if (left_.empty() && first_serves_) left_.swap(ignored_);
 }

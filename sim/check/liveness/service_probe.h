@@ -3,7 +3,8 @@
 // It also repeats reads that got no answer.
 //
 // Each request goes first to one member, which the seed chooses. That one may refuse it, but must
-// not stay silent. Only a follower that serves no request at all may ignore clients.
+// not stay silent. Only a follower that serves no request at all may ignore clients. A store gets a
+// write only once, so one that this member has neither done nor refused is made again at another.
 //
 // With WorkloadSetup::size_may_be_refused, the probe starts again with small values if the size is
 // refused. Followers refuse everything, so that needs a proof: within one term, one server serves a
@@ -44,9 +45,12 @@ class ServiceProbe {
         Client::Extra operation;
         bool was_answered = false;  // by any server
         bool was_refused = false;   // a write, by the server that served last
+        bool skips_first = false;   // the first server has had its turn,
+        bool was_ignored = false;   // and has given no reply
     };
     void plan(uint32_t value_bytes);
     void take(const Client::Attempt& attempt);
+    bool take_from_first(const Client::Attempt& attempt);
     void note_server(const Client::Attempt& attempt);
     void try_small_write(const Client::Attempt& failed);
     void take_small_write(const Client::Attempt& attempt);

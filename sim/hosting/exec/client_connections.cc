@@ -9,13 +9,15 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <utility>
 #include <vector>
 
 namespace wavetank {
 namespace {
 
-// A server may need a thread for each.
-constexpr std::size_t kConnectionsMax = 64;
+// Connections whose clients have gone on. A late answer tells how slow the server is, but the
+// server may need a thread for each.
+constexpr std::size_t kGivenUpMax = 64;
 // Those of processes are at least 2^32. None of these calls waits.
 constexpr uint64_t kConnectionsToken = 1;
 
@@ -51,11 +53,12 @@ bool ClientConnections::ask(uint64_t request, const wt_operation& operation) {
     return true;
 }
 
-// A server that is cut off may never answer. Clients repeat reads, so those are given up first.
+// A server that is cut off may never answer. Requires that no connection is free.
 void ClientConnections::make_room() {
-    if (connections_.size() < kConnectionsMax) return;
-    auto oldest = std::ranges::find(connections_, int{WT_READ}, &Connection::kind);
-    if (oldest == connections_.end()) oldest = connections_.begin();
+    if (connections_.size() < kGivenUpMax) return;
+    const auto is_given_up = [this](const Connection& each) { return is_given_up_(each.request); };
+    if (std::cmp_less(std::ranges::count_if(connections_, is_given_up), kGivenUpMax)) return;
+    const auto oldest = std::ranges::find_if(connections_, is_given_up);
     call(SYS_close, oldest->socket);
     connections_.erase(oldest);
 }
@@ -94,6 +97,8 @@ bool ClientConnections::exchange() {
         if (socket.revents == 0 || exchange(*connection)) {
             ++connection;
         } else {
+            if (connection->request != 0)
+                on_answer_(connection->request, connection->kind, {ServerAnswer::Kind::Closed});
             call(SYS_close, socket.fd);
             connection = connections_.erase(connection);
         }

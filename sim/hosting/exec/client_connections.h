@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <string>
 
@@ -18,10 +19,15 @@ class ClientConnections final : public ServerLink {
         uint32_t id;
         uint16_t port;
     };
+    using IsGivenUp = std::function<bool(uint64_t request)>;
     // `node` and `protocol` outlive it. Its sockets end with the node.
     ClientConnections(ProcessHost& node, const ClientProtocol& protocol, Server server,
-                      OnAnswer on_answer)
-        : node_(node), protocol_(protocol), server_(server), on_answer_(std::move(on_answer)) {}
+                      OnAnswer on_answer, IsGivenUp is_given_up)
+        : node_(node),
+          protocol_(protocol),
+          server_(server),
+          on_answer_(std::move(on_answer)),
+          is_given_up_(std::move(is_given_up)) {}
 
     bool ask(uint64_t request, const wt_operation& operation) override;
     bool exchange() override;
@@ -46,6 +52,7 @@ class ClientConnections final : public ServerLink {
     const ClientProtocol& protocol_;
     Server server_;
     OnAnswer on_answer_;
+    IsGivenUp is_given_up_;
     std::list<Connection> connections_;  // the one that has waited longest is first
 };
 

@@ -22,6 +22,7 @@ struct ServerAnswer {
         Refused,        // it had no effect, and will have none
         Unknown,        // the server says that it does not know
         NotUnderstood,  // `text` is the answer
+        Closed,         // the connection has ended without one
     };
     Kind kind = Kind::NotUnderstood;
     std::string text = {};
@@ -35,7 +36,7 @@ struct ServerAnswer {
         Wildcard,  // the pattern skips text, which might report an error
     };
     Doubt doubt = Doubt::None;
-    std::string whole = {};  // with a doubt: the answer
+    std::string whole = {};  // the answer, if the user's patterns have given it its meaning
     std::string word = {};   // with a doubt: the value, as it stands in `whole`
 };
 

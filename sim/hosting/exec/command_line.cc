@@ -8,6 +8,7 @@
 
 #include "core/base/time.h"
 #include "sim/hosting/exec/text_pattern.h"
+#include "sim/hosting/executable.h"
 #include "sim/hosting/sealed/real_files.h"
 
 namespace wavetank {
@@ -21,12 +22,8 @@ std::string address_of_server(uint32_t id) {
 }
 
 std::map<std::string_view, std::string> values_of_placeholders(const wt_host& host) {
-    // Some servers refuse an election timeout of fewer heartbeats.
-    constexpr int64_t kHeartbeatsMin = 5;
-    const int64_t milli = milliseconds(1).nanos;
-    const int64_t election = std::max(host.election_timeout_min / milli, kHeartbeatsMin);
-    const int64_t heartbeat =
-        std::clamp<int64_t>(host.heartbeat_interval / milli, 1, election / kHeartbeatsMin);
+    const auto [election, heartbeat] = placeholders_for(nanoseconds(host.election_timeout_min),
+                                                        nanoseconds(host.heartbeat_interval));
     std::string peers;
     for (uint32_t id = 1; id <= host.servers; ++id)
         peers += (id > 1 ? "," : "") + address_of_server(id);

@@ -25,6 +25,8 @@ constexpr std::size_t kLinesKeptMax = kEarlierLinesKept + 200;
 // After that many, an answer that was not understood explains no lack of progress. One is too few,
 // because the recovery tries a small write between two attempts of a large one.
 constexpr int kDoneInARowMin = 4;
+constexpr long kSendingCalls[] = {SYS_write,   SYS_writev,   SYS_sendto,
+                                  SYS_sendmsg, SYS_sendmmsg, SYS_sendfile};
 
 std::string shown_answer(std::string_view text) {
     std::string shown = printable(text.substr(0, kShownLineBytesMax));
@@ -34,8 +36,8 @@ std::string shown_answer(std::string_view text) {
 
 }  // namespace
 
-ExecutableServer::ExecutableServer(wt_host* host, ExecutableRun& run, const std::string& command)
-    : host_(host), run_(run), status_(run.plan.status, host->id, host->servers) {
+ExecutableServer::ExecutableServer(FullHost* host, ExecutableRun& run, const std::string& command)
+    : host_(host), run_(run), status_(run.plan.status, host->id, host->servers, run.printed) {
     read_wall_clock();
     server_.start(command);
     if (!run.plan.client_command.empty()) client_.start(run.plan.client_command);
@@ -48,13 +50,15 @@ std::unique_ptr<ServerLink> ExecutableServer::make_link() {
     if (!run_.plan.protocol) {
         const auto write = [this](std::string_view bytes) { server_.process->write_input(bytes); };
         return std::make_unique<MaelstromNode>(
-            MaelstromNode::Parts{host_, run_.maelstrom, run_.plan.first_node, write, answered});
+            MaelstromNode::Parts{host_, run_.maelstrom, run_.plan.first_node, write, answered,
+                                 [this] { note_message(); }});
     }
     const Result<uint16_t> port = port_of(run_.plan, *host_);
     if (!port.ok()) exit_as_unknown(port.error().message);
     if (host_->id == 1) run_.facts.client_port = port.value();
     return std::make_unique<ClientConnections>(
-        client_, *run_.plan.protocol, ClientConnections::Server{host_->id, port.value()}, answered);
+        client_, *run_.plan.protocol, ClientConnections::Server{host_->id, port.value()}, answered,
+        std::bind_front(host_->is_given_up, host_));
 }
 
 ExecutableServer::~ExecutableServer() {
@@ -81,8 +85,6 @@ void ExecutableServer::go_on() {
         has_moved |= link_->exchange();
     }
     run_.facts.states[host_->id] = status_.state();
-    run_.has_reports |= status_.is_reported();
-    run_.matched_patterns.insert(status_.matched().begin(), status_.matched().end());
     Instant next = Instant::never();
     for (const Program* program : {&server_, &client_}) {
         if (!program->process) continue;
@@ -112,11 +114,13 @@ void ExecutableServer::receive(std::string_view message) {
     go_on();
 }
 
-// Without a term, the server that has answered last counts as the leader. Only faults use that.
+// If no server shows its role, the one that has answered last counts as the leader. Only random
+// faults aim at it.
 wt_state ExecutableServer::state() const {
-    if (run_.has_reports && !status_.is_reported()) return {.role = WT_NOT_KNOWN_YET};
+    if (run_.printed.report && !status_.is_reported()) return {.role = WT_NOT_KNOWN_YET};
     wt_state state = status_.state();
-    if (state.term == 0) state.role = run_.last_to_answer == host_->id ? WT_LEADER : WT_FOLLOWER;
+    if (state.term == 0 && !run_.traits.shows_leaders)
+        state.role = run_.last_to_answer == host_->id ? WT_LEADER : WT_FOLLOWER;
     return state;
 }
 
@@ -124,6 +128,7 @@ void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer&
     using Kind = ServerAnswer::Kind;
     const auto place = static_cast<std::size_t>(kind);
     ExecutableFacts::Answers& answers = run_.facts.answers.at(place);
+    if (run_.wanted_facts != nullptr) run_.facts.last_answer = shown_answer(answer.whole);
     if (answer.kind == Kind::Done || answer.kind == Kind::Absent) {
         const bool is_done = answer.kind == Kind::Done;
         if (is_done && kind == WT_READ) on_value(answer);
@@ -141,15 +146,17 @@ void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer&
         run_.kinds_not_understood[place] = 0;
         answers.example = shown_answer(answer.text);
         wt_log(host_, ("[an answer that is not understood] " + answers.example).c_str());
+    } else if (answer.kind == Kind::Closed) {
+        wt_log(host_, "[closes the connection of a client without an answer]");
     } else {
         ++run_.facts.refusals;
-        // The client gets no reply to a write then, so only this line tells that there was one.
         if (answer.kind == Kind::Unknown && kind != WT_READ)
             wt_log(host_, "[answers that the outcome of a write is unknown]");
     }
     // A read has no effect in any case, so its client may ask another server at once.
     if (answer.kind == Kind::Refused || kind == WT_READ)
-        wt_refuse(host_, request, answer.leader <= host_->servers ? answer.leader : 0);
+        return wt_refuse(host_, request, answer.leader <= host_->servers ? answer.leader : 0);
+    host_->answer_unknown(host_, request);
 }
 
 void ExecutableServer::on_value(const ServerAnswer& answer) {
@@ -160,18 +167,39 @@ void ExecutableServer::on_value(const ServerAnswer& answer) {
             "the server wraps its values, change value=; otherwise the server has damaged a value",
             host_->id, shown_answer(answer.whole)));
     }
-    if (run_.written.has(answer.text)) return;
-    ++run_.facts.unwritten_reads;
-    run_.facts.unwritten_example = shown_answer(answer.text);
 }
 
-void ExecutableServer::note_open_port(long socket) {
+void ExecutableServer::note_open_port(long socket, bool of_server) {
     sockaddr_in6 address{};  // that of IPv4 has its port at the same place
     socklen_t size = sizeof address;
     ProcessHost::Call call{
         SYS_getsockname, {socket, reinterpret_cast<long>(&address), reinterpret_cast<long>(&size)}};
-    if (server_.call(call) == 0 && address.sin6_family != AF_UNIX)
-        run_.facts.open_ports.insert(ntohs(address.sin6_port));
+    if (server_.call(call) != 0 || address.sin6_family == AF_UNIX) return;
+    run_.facts.open_ports.insert(ntohs(address.sin6_port));
+    if (!of_server) run_.facts.ports_of_client_program.insert(ntohs(address.sin6_port));
+}
+
+// The descriptor may be anything. Another server has an address in 10.0.0.0/8, which IPv6 maps to
+// the end of its own.
+void ExecutableServer::note_sent_data(long descriptor) {
+    if (last_message_ == Instant{wt_elapsed(host_)}) return;
+    union {
+        sockaddr_in v4;
+        sockaddr_in6 v6;
+    } peer{};
+    socklen_t size = sizeof peer;
+    ProcessHost::Call call{
+        SYS_getpeername,
+        {descriptor, reinterpret_cast<long>(&peer), reinterpret_cast<long>(&size)}};
+    if (server_.call(call) != 0 || peer.v4.sin_family == AF_UNIX) return;
+    const uint32_t address = ntohl(peer.v4.sin_family == AF_INET ? peer.v4.sin_addr.s_addr
+                                                                 : peer.v6.sin6_addr.s6_addr32[3]);
+    if (address >> 24 == 10 && (address & 0xffffff) != host_->id) note_message();
+}
+
+void ExecutableServer::note_message() {
+    last_message_ = Instant{wt_elapsed(host_)};
+    run_.facts.senders.insert(host_->id);
 }
 
 void ExecutableServer::on_end(const Program& program) {
@@ -212,7 +240,9 @@ long ExecutableServer::Program::call(Call& call) {
     if (result == WT_CALL_NOT_SIMULATED) call.deed = asked.deed;
     owner_.has_disk_error_ |= result == -EIO || result == -ENOSPC;
     if (call.number == SYS_listen && result == 0 && owner_.host_->id == 1)
-        owner_.note_open_port(call.arguments[0]);
+        owner_.note_open_port(call.arguments[0], is_server_);
+    if (is_server_ && result > 0 && std::ranges::contains(kSendingCalls, call.number))
+        owner_.note_sent_data(call.arguments[0]);
     return result;
 }
 

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -15,6 +16,7 @@
 #include "sim/hosting/exec/printed_status.h"
 #include "sim/hosting/exec/server_link.h"
 #include "sim/hosting/exec/written_values.h"
+#include "sim/hosting/library/system_library.h"
 #include "sim/hosting/sealed/real_files.h"
 #include "sim/hosting/sealed/sealed_process.h"
 #include "sim/hosting/trial.h"
@@ -24,15 +26,15 @@ namespace wavetank {
 // What all servers of a run share.
 struct ExecutableRun {
     ExecutablePlan plan;
+    ExecutableTraits traits;
     ExecutableFacts* wanted_facts;  // may be null
     ExecutableFacts own_facts = {};
     ExecutableFacts& facts = wanted_facts != nullptr ? *wanted_facts : own_facts;
     RealFiles files{plan.readable};
     uint32_t last_to_answer = 0;  // a server
-    bool has_reports = false;     // some server has printed a report line
+    PrintedKinds printed = {};
     MaelstromCluster maelstrom = {};
     WrittenValues written = {};
-    std::set<std::size_t> matched_patterns = {};  // places in plan.status
     // The kinds of operations that have lately got an answer that is not understood, each with the
     // number of operations that were done since.
     std::map<std::size_t, int> kinds_not_understood = {};
@@ -44,7 +46,7 @@ struct ExecutableRun {
 class ExecutableServer {
  public:
     // `host` and `run` outlive it.
-    ExecutableServer(wt_host* host, ExecutableRun& run, const std::string& command);
+    ExecutableServer(FullHost* host, ExecutableRun& run, const std::string& command);
     ~ExecutableServer();
 
     // After any event of the node.
@@ -53,7 +55,9 @@ class ExecutableServer {
     void receive(std::string_view message);
 
     wt_state state() const;
-    bool claims_durability() const { return status_.is_reported(); }
+    OutputFacts output_facts() const {
+        return {status_.has_state(), status_.is_reported(), last_message_};
+    }
 
  private:
     // The node, as one process or the link sees it.
@@ -88,16 +92,19 @@ class ExecutableServer {
     void read_wall_clock();
     void on_answer(uint64_t request, int kind, const ServerAnswer& answer);
     void on_value(const ServerAnswer& answer);
-    void note_open_port(long socket);
+    void note_open_port(long socket, bool of_server);
+    void note_sent_data(long descriptor);
+    void note_message();
     void on_end(const Program& program);
 
-    wt_host* host_;
+    FullHost* host_;
     ExecutableRun& run_;
     Program server_{*this, true};
     Program client_{*this, false};
     std::unique_ptr<ServerLink> link_ = make_link();
     PrintedStatus status_;
     Duration wall_ahead_;
+    std::optional<Instant> last_message_;
     bool has_disk_error_ = false;
     bool has_stopped_ = false;
 };

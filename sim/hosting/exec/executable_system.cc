@@ -24,7 +24,7 @@ bool relies_on_ext4(const std::string& command) {
     return command_line_of(command, first).value().relies_on_ext4;
 }
 
-void set_functions(const LibraryExports& exports, bool is_ext4, SystemLibrary* library) {
+void set_functions(bool is_ext4, SystemLibrary* library) {
     library->destroy = [](void* server) { delete &server_at(server); };
     library->wake = [](void* server) { server_at(server).go_on(); };
     library->synced = [](void* server, uint64_t) { server_at(server).go_on(); };
@@ -39,9 +39,8 @@ void set_functions(const LibraryExports& exports, bool is_ext4, SystemLibrary* l
             .copy(text, size - 1);
     };
     library->look = [](void* server, wt_state* state) { *state = server_at(server).state(); };
-    library->claims_durability = [](void* server) { return server_at(server).claims_durability(); };
-    const int traits = (exports.indexes ? 0 : WT_SHOWS_ONLY_APPLIED) |
-                       (exports.cas ? 0 : WT_NO_CAS) | (is_ext4 ? 0 : WT_EXACT_FOLDER_SYNCS);
+    library->output_facts = [](void* server) { return server_at(server).output_facts(); };
+    const int traits = is_ext4 ? 0 : WT_EXACT_FOLDER_SYNCS;
     library->traits = [traits] { return traits | WT_PASSES_SYSTEM_CALLS; };
 }
 
@@ -58,9 +57,10 @@ class ExecutableSystem final : public HostedSystem {
     ~ExecutableSystem() override;
 
     Node::MakeServer servers() const override {
-        return library_servers({&first_, &later_, habits_});
+        return library_servers({.first = &first_, .later = &later_, .of_executable = run_->traits});
     }
     std::vector<wt_check> checks() override;
+    const char* doubt_about(bool Capabilities::*capability) const override;
 
  private:
     void add_checks_of_patterns(std::vector<wt_check>* all) const;
@@ -68,28 +68,24 @@ class ExecutableSystem final : public HostedSystem {
     std::unique_ptr<ExecutableRun> run_;
     SystemLibrary first_;
     SystemLibrary later_;
-    LibraryHabits habits_;
-    bool has_cas_;
     ExecutableFacts* facts_;
     std::string about_answers_;                // for `checks`
     std::vector<std::string> about_patterns_;  // likewise
 };
 
 ExecutableSystem::ExecutableSystem(const Source& source)
-    : run_(new ExecutableRun{checked_plan(source.executable), source.facts}),
-      habits_(source.exports.habits),
-      has_cas_(source.exports.cas),
+    : run_(new ExecutableRun{checked_plan(source.executable), source.traits.value(), source.facts}),
       facts_(source.facts) {
     for (const std::string& text : source.executable.status)
         about_patterns_.push_back(fmt::format("the lines of --status '{}'", text));
     for (SystemLibrary* library : {&first_, &later_}) {
         const bool is_new = library == &later_ && !source.upgrade.empty();
         const std::string& command = is_new ? source.upgrade : source.executable.command;
-        set_functions(source.exports, relies_on_ext4(command), library);
+        set_functions(relies_on_ext4(command), library);
         for (const ReadablePath& path : run_->plan.readable)
             library->real_paths.push_back(path.seen_as);
         library->create = [run = run_.get(), command](wt_host* host) {
-            return new ExecutableServer(host, *run, command);
+            return new ExecutableServer(static_cast<FullHost*>(host), *run, command);
         };
     }
 }
@@ -99,26 +95,48 @@ ExecutableSystem::~ExecutableSystem() {
     Digest files;
     for (const auto& [path, content] : run_->files.digests()) files.add_bytes(path).add(content);
     facts_->inputs = {digest_text(files.value()), digest_text(digest_of_processor())};
+    const PrintedKinds& seen = run_->printed;
+    const auto names = [this](std::string_view field) {
+        return std::ranges::any_of(run_->plan.status,
+                                   [&](const TextPattern& each) { return each.has(field); });
+    };
+    // A leader was a candidate, but nobody need step down without faults. A {role} that has matched
+    // only leaders is no pattern for followers.
+    const bool has_followed = seen.report || seen.follower;
+    facts_->printed = {.shows_candidates = seen.report || seen.candidate,
+                       .shows_followers = has_followed || names("role=follower") ||
+                                          (names("role") && seen.candidate),
+                       .has_followed = has_followed,
+                       .shows_votes = seen.vote,
+                       .reports = seen.report};
+    facts_->names_commit = names("commit");
+}
+
+const char* ExecutableSystem::doubt_about(bool Capabilities::*capability) const {
+    const bool is_proved = run_->traits.has_followed || run_->printed.follower;
+    if (capability != &Capabilities::shows_followers || is_proved) return nullptr;
+    return "no line of any server has fitted a pattern of --status for followers, so a server may "
+           "have changed its role unseen";
 }
 
 // A pattern may be for a rare line, so it is only required if no other shows its kinds of facts.
 void ExecutableSystem::add_checks_of_patterns(std::vector<wt_check>* all) const {
     const std::vector<TextPattern>& patterns = run_->plan.status;
     std::set<std::string_view> seen;
-    for (const std::size_t place : run_->matched_patterns)
+    for (const std::size_t place : run_->printed.patterns)
         seen.merge(kinds_of_facts(patterns[place]));
     for (std::size_t place = 0; place < patterns.size(); ++place) {
         const bool is_required = !std::ranges::includes(seen, kinds_of_facts(patterns[place]));
         all->push_back({about_patterns_[place].c_str(),
-                        run_->matched_patterns.contains(place) ? nullptr : "no line has matched",
+                        run_->printed.patterns.contains(place) ? nullptr : "no line has matched",
                         is_required ? WT_UNMET : 0});
     }
 }
 
 std::vector<wt_check> ExecutableSystem::checks() {
     std::vector<wt_check> all = {{"that no server crashes", nullptr, 0}};
-    if (!has_cas_) all.push_back({"compare-and-set", "the server does not have it", 0});
-    if (!habits_.syncs_files)
+    if (!run_->traits.cas) all.push_back({"compare-and-set", "the server does not have it", 0});
+    if (!run_->traits.syncs_files)
         all.push_back({"errors of disks", "the server has synced no file in the trial run", 0});
     add_checks_of_patterns(&all);
     uint64_t understood = 0;
@@ -142,12 +160,6 @@ std::vector<wt_check> ExecutableSystem::checks() {
 }
 
 }  // namespace
-
-LibraryExports exports_of_executable() {
-    SystemLibrary library;
-    set_functions({}, /*is_ext4=*/false, &library);
-    return library.exports();
-}
 
 std::unique_ptr<HostedSystem> open_executable(const HostedSystem::Source& source) {
     return std::make_unique<ExecutableSystem>(source);

@@ -1,4 +1,5 @@
-// An executable for one run, as the library of a whole key-value store that passes system calls.
+// An executable for one run. Its node drives it through the functions of a whole key-value store
+// that passes system calls. What it can show and do is only what its ExecutableTraits say.
 #pragma once
 
 #include <memory>
@@ -7,10 +8,7 @@
 
 namespace wavetank {
 
-// Requires that plan_of accepts the executable, also with the command of the upgrade.
+// Requires its traits, and that plan_of accepts it, also with the command of the upgrade.
 std::unique_ptr<HostedSystem> open_executable(const HostedSystem::Source& source);
-
-// What every executable has, before its trial run.
-LibraryExports exports_of_executable();
 
 }  // namespace wavetank

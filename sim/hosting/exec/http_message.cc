@@ -20,8 +20,15 @@ std::string HttpProtocol::request(const wt_operation& operation, std::string_vie
 std::optional<ServerAnswer> HttpProtocol::answer(int kind, std::string_view bytes,
                                                  bool is_closed) const {
     namespace http = boost::beast::http;
+    // RFC 9110, 15.2: an answer with the status 1xx has no body, and comes before the real one.
+    while (bytes.starts_with("HTTP/1.1 1")) {
+        const std::size_t end = bytes.find("\r\n\r\n");
+        if (end == bytes.npos) return std::nullopt;
+        bytes.remove_prefix(end + 4);
+    }
     http::response_parser<http::string_body> parser;
     parser.eager(true);
+    parser.header_limit(uint32_t{1} << 20);
     parser.body_limit(bytes.size() + (uint64_t{1} << 30));
     boost::beast::error_code error;
     std::string_view rest = bytes;
@@ -31,14 +38,13 @@ std::optional<ServerAnswer> HttpProtocol::answer(int kind, std::string_view byte
         return ServerAnswer{.text = std::string(bytes), .keeps_connection = false};
     if (is_closed && parser.is_header_done() && !parser.is_done()) parser.put_eof(error);
     if (!parser.is_done()) return std::nullopt;
+    const unsigned status = parser.get().result_int();
     std::string_view body = parser.get().body();
     body = body.substr(0, body.find_last_not_of(" \t\r\n") + 1);
-    const unsigned status = parser.get().result_int();
-    ServerAnswer answer = answer_in(kind, status, body)
-                              .value_or(ServerAnswer{.text = fmt::format("{} {}", status, body)});
-    // After a status 1xx, the real answer is still to come.
-    answer.keeps_connection = parser.keep_alive() && rest.empty() && status >= 200;
-    return answer;
+    ServerAnswer found = answer_in(kind, status, body)
+                             .value_or(ServerAnswer{.text = fmt::format("{} {}", status, body)});
+    found.keeps_connection = parser.keep_alive() && rest.empty();
+    return found;
 }
 
 }  // namespace wavetank

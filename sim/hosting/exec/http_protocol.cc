@@ -1,5 +1,8 @@
 // HTTP from the templates of --http. No answer has a default: many servers send an error with the
 // status 200, and a guess would then fail a correct one.
+//
+// If an answer fits several patterns, the narrowest counts. If none is within the others, an error
+// counts instead of a value, and "unknown" instead of anything. Otherwise it is not understood.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -34,7 +37,7 @@ struct AnswerName {
     int operations;  // that it can answer
     std::span<const TextPattern::Field> fields = {};
 };
-// The first that fits counts, so those that claim less come first.
+// Those that claim less come first.
 constexpr AnswerName kAnswerNames[] = {
     {"unknown", ServerAnswer::Kind::Unknown, kAllKinds},
     {"refused", ServerAnswer::Kind::Refused, kAllKinds, kLeaderField},
@@ -43,6 +46,25 @@ constexpr AnswerName kAnswerNames[] = {
     {"value", ServerAnswer::Kind::Done, bit_of(WT_READ), kValueField},
     {"ok", ServerAnswer::Kind::Done, bit_of(WT_WRITE) | bit_of(WT_CAS)},
     {"value", ServerAnswer::Kind::Done, bit_of(WT_READ)}};  // again, for a damaged one
+constexpr const AnswerName* kDamagedValue = std::end(kAnswerNames) - 1;
+
+struct AnswerForm {
+    const AnswerName* name;
+    std::string text;  // as the user has written it
+    TextPattern pattern;
+    ServerAnswer::Doubt doubt;
+
+    // True if each answer that fits `other` fits this one.
+    bool covers(const AnswerForm& other) const {
+        return pattern.match(other.pattern.example()).has_value();
+    }
+    // A compare-and-set that has stored its value may get the answer of a read of a missing key.
+    bool yields_to(const AnswerForm& other) const {
+        return covers(other) &&
+               (!other.covers(*this) || (name->name == "absent" && other.name->name == "ok"));
+    }
+    std::string words() const { return fmt::format("--http '{}={}'", name->name, text); }
+};
 
 std::string filled(std::string_view text, const wt_operation& operation) {
     std::string out;
@@ -116,7 +138,15 @@ class TemplateProtocol final : public HttpProtocol {
         const Doubt doubt = whole.substr(whole.find(' ')) == " {value}" ? Doubt::BareBody
                             : whole.find('*') != whole.npos             ? Doubt::Wildcard
                                                                         : Doubt::None;
-        answers_.emplace(&name, Answer{std::move(pattern.value()), doubt});
+        AnswerForm form{&name, std::string(text), std::move(pattern.value()), doubt};
+        for (const auto& [other_name, other] : answers_) {
+            const bool competes = other_name != kDamagedValue && other_name->kind != name.kind &&
+                                  (other_name->operations & name.operations) != 0;
+            if (competes && form.covers(other) && other.covers(form) && !form.yields_to(other) &&
+                !other.yields_to(form))
+                return Error{"it fits the same answers as " + other.words()};
+        }
+        answers_.emplace(&name, form);
         if (name.name != "value") return std::nullopt;
         // A damaged value is any text up to the character that follows it in the pattern.
         const std::string next = whole.substr(whole.find("{value}") + sizeof "{value}" - 1, 1);
@@ -124,7 +154,9 @@ class TemplateProtocol final : public HttpProtocol {
         const TextPattern::Field field[] = {{"value", any}};
         pattern = TextPattern::compile(whole, field, TextPattern::Extent::Whole);
         if (!pattern.ok()) return pattern.error();
-        answers_.emplace(std::end(kAnswerNames) - 1, Answer{std::move(pattern.value()), doubt});
+        form.name = kDamagedValue;
+        form.pattern = std::move(pattern.value());
+        answers_.emplace(kDamagedValue, std::move(form));
         return std::nullopt;
     }
 
@@ -139,32 +171,52 @@ class TemplateProtocol final : public HttpProtocol {
         // No pattern matches a zero byte, but a lost write often leaves some.
         std::string text = fmt::format("{} ", status);
         for (const char& c : body) text += c == '\0' ? "~00" : std::string_view(&c, 1);
+        std::vector<Fit> fits = narrowest_fits(kind, text);
+        if (fits.empty()) return std::nullopt;
+        auto& [form, values] = fits.front();
+        ServerAnswer answer{form->name->kind};
+        for (const Fit& other : fits) {
+            if (answer.kind == ServerAnswer::Kind::Unknown || other.form->name->name == "value" ||
+                other.form->name->kind == answer.kind)
+                continue;
+            return ServerAnswer{.text = fmt::format("{} (it fits both {} and {})", text,
+                                                    form->words(), other.form->words())};
+        }
+        const std::string& leader = values["leader"];
+        std::from_chars(leader.data(), leader.data() + leader.size(), answer.leader);
+        answer.whole = std::move(text);
+        if (!form->pattern.has("value")) return answer;
+        answer.word = values.at("value");
+        answer.text = bytes_of_plain_word(answer.word).value_or(answer.word);
+        answer.doubt = form->doubt;
+        return answer;
+    }
+
+    struct Fit {
+        const AnswerForm* form;
+        TextPattern::Values values;
+    };
+    // In the order of kAnswerNames.
+    std::vector<Fit> narrowest_fits(int kind, const std::string& text) const {
+        std::vector<Fit> fits;
         for (const auto& [name, form] : answers_) {
             if ((name->operations & bit_of(kind)) == 0) continue;
+            if (name == kDamagedValue && !fits.empty()) break;
             std::optional<TextPattern::Values> values = form.pattern.match(text);
             // The body has lost the blank before an empty value.
             if (!values && name->name == "value") values = form.pattern.match(text + " ");
             if (!values) continue;
-            ServerAnswer answer{name->kind};
-            const std::string& leader = (*values)["leader"];
-            std::from_chars(leader.data(), leader.data() + leader.size(), answer.leader);
-            if (!form.pattern.has("value")) return answer;
-            answer.word = values->at("value");
-            answer.text = bytes_of_plain_word(answer.word).value_or(answer.word);
-            answer.doubt = form.doubt;
-            answer.whole = std::move(text);
-            return answer;
+            const auto is_better = [&](const Fit& each) { return form.yields_to(*each.form); };
+            if (std::ranges::any_of(fits, is_better)) continue;
+            std::erase_if(fits, [&](const Fit& each) { return each.form->yields_to(form); });
+            fits.push_back({&form, *std::move(values)});
         }
-        return std::nullopt;
+        return fits;
     }
 
-    struct Answer {
-        TextPattern pattern;
-        ServerAnswer::Doubt doubt;
-    };
     std::map<int, Request> requests_;  // by the kind of the operation
     std::vector<std::string> headers_;
-    std::multimap<const AnswerName*, Answer> answers_;  // in the order of kAnswerNames
+    std::multimap<const AnswerName*, AnswerForm> answers_;  // in the order of kAnswerNames
 };
 
 }  // namespace

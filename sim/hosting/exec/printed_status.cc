@@ -95,7 +95,8 @@ std::optional<Error> PrintedStatus::on_report(std::string_view fields) {
     state_ = {
         .term = *numbers["term"], .role = *role, .commit = index, .applied = index, .last = index};
     state_.vote = static_cast<uint32_t>(*numbers["vote"]);
-    is_reported_ = true;
+    has_state_ = is_reported_ = kinds_.report = true;
+    kinds_.vote |= state_.vote != 0;
     return std::nullopt;
 }
 
@@ -111,7 +112,11 @@ void PrintedStatus::on_match(std::size_t place, const TextPattern::Values& value
         if (!role) return;
     }
     if (number("id", id_) != id_) return;
-    matched_.insert(place);
+    kinds_.patterns.insert(place);
+    kinds_.candidate |= role == WT_CANDIDATE;
+    kinds_.follower |= role == WT_FOLLOWER;
+    kinds_.vote |= values.contains("vote");
+    has_state_ |= values.contains("term");
     if (is_reported_) return;
     if (role == WT_LEADER && !values.contains("term") && state_.role != WT_CANDIDATE) return;
     state_.commit = state_.applied = state_.last = std::max(state_.commit, number("commit", 0));

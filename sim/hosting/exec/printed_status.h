@@ -24,11 +24,21 @@ Result<TextPattern> status_pattern(std::string_view text);
 // Which of "role", "term", "vote" and "commit" it shows.
 std::set<std::string_view> kinds_of_facts(const TextPattern& pattern);
 
+// What the lines of servers have named so far.
+struct PrintedKinds {
+    bool candidate = false;
+    bool follower = false;
+    bool vote = false;
+    bool report = false;
+    std::set<std::size_t> patterns = {};  // the places of those that have matched
+};
+
 class PrintedStatus {
  public:
-    // The patterns outlive it.
-    PrintedStatus(const std::vector<TextPattern>& patterns, uint32_t id, uint32_t servers)
-        : patterns_(patterns), id_(id), servers_(servers) {}
+    // The patterns outlive it, and so does `kinds`, to which it adds those of its own lines.
+    PrintedStatus(const std::vector<TextPattern>& patterns, uint32_t id, uint32_t servers,
+                  PrintedKinds& kinds)
+        : patterns_(patterns), id_(id), servers_(servers), kinds_(kinds) {}
 
     // An error for a report line that is wrong.
     std::optional<Error> on_line(std::string_view line);
@@ -36,8 +46,8 @@ class PrintedStatus {
     // Its indexes are all the commit index.
     const wt_state& state() const { return state_; }
     bool is_reported() const { return is_reported_; }
-    // The places of the patterns that have matched a line about this server.
-    const std::set<std::size_t>& matched() const { return matched_; }
+    // False until a line has named its term. It has no role then.
+    bool has_state() const { return has_state_; }
 
  private:
     std::optional<Error> on_report(std::string_view fields);
@@ -46,8 +56,9 @@ class PrintedStatus {
     const std::vector<TextPattern>& patterns_;
     uint32_t id_;
     uint32_t servers_;
+    PrintedKinds& kinds_;
     wt_state state_{};
-    std::set<std::size_t> matched_;
+    bool has_state_ = false;
     bool is_reported_ = false;
 };
 

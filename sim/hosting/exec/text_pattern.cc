@@ -36,16 +36,19 @@ Result<TextPattern> TextPattern::compile(std::string_view text, std::span<const 
             if (pattern.has(name)) return Error{fmt::format("{{{}}} is there twice", name)};
             pattern.names_.emplace_back(name);
             expression += fmt::format("({})", field->expression);
+            pattern.example_ += field->expression == "[0-9]+" ? "907185" : "Zq~07";
             text.remove_prefix(name.size() + 1);
             plain.clear();
         } else if (text[0] == '*') {
             // It must not take the first digits or letters of a field.
             expression += placeholder_at(text.substr(1)).empty() ? ".*" : ".*\\b";
+            pattern.example_ += '\1';
             plain.clear();
         } else {
             if (kSpecial.find(text[0]) != kSpecial.npos) expression += '\\';
             expression += text[0];
             plain += text[0];
+            pattern.example_ += text[0];
             if (plain.size() > pattern.longest_text_.size()) pattern.longest_text_ = plain;
         }
     }

@@ -32,6 +32,9 @@ class TextPattern {
                                        Extent extent);
 
     bool has(std::string_view field) const;
+    // A text that fits it, and that is so odd in the place of each `*` and field that no narrower
+    // pattern fits it.
+    const std::string& example() const { return example_; }
     // What each field has matched; nothing if the text does not fit.
     using Values = std::map<std::string, std::string, std::less<>>;
     std::optional<Values> match(std::string_view text) const;
@@ -39,7 +42,8 @@ class TextPattern {
  private:
     std::shared_ptr<regex_t> expression_;
     std::vector<std::string> names_;  // of its groups
-    std::string longest_text_;        // most lines lack it, and a search for it is much faster
+    std::string example_;
+    std::string longest_text_;  // most lines lack it, and a search for it is much faster
 };
 
 }  // namespace wavetank

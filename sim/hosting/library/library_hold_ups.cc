@@ -50,7 +50,7 @@ void LibraryHoldUps::end(uint64_t number, const wt_state& now) {
     if (ended.empty() || !world_.tracing()) return;
     const HoldUp& held = ended.mapped();
     const wt_state before = held.before.value_or(now);
-    std::string meanwhile = changes_between(before, now, shows_only_applied_);
+    std::string meanwhile = changes_between(before, now, can_);
     if (const uint64_t messages = received_ - held.received; meanwhile.empty() && messages > 0)
         meanwhile = fmt::format("it receives {}", counted(messages, "message", "messages"));
     World::TraceLine line{TraceKind::Wake, ServerId(start_.id), {}};

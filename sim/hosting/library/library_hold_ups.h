@@ -16,8 +16,8 @@ class LibraryHoldUps {
  public:
     // The kit reads `offer`, which all servers of the run share.
     LibraryHoldUps(World& world, const LibraryStart& start, wt_hold_ups& offer,
-                   bool shows_only_applied)
-        : world_(world), start_(start), offer_(offer), shows_only_applied_(shows_only_applied) {}
+                   const Capabilities& can)
+        : world_(world), start_(start), offer_(offer), can_(can) {}
 
     // Before each start. The kit's calls of `to_begin` and `to_end` must lead to `begin` and `end`.
     void offer(decltype(wt_hold_ups::begin) to_begin, decltype(wt_hold_ups::end) to_end);
@@ -47,7 +47,7 @@ class LibraryHoldUps {
     World& world_;
     const LibraryStart& start_;
     wt_hold_ups& offer_;
-    const bool shows_only_applied_;
+    const Capabilities& can_;
     std::map<uint64_t, HoldUp> held_;
     uint64_t received_ = 0;
 };

@@ -46,7 +46,7 @@ void LibraryServer::look() {
         const InsideServer scope = inside("wavetank_look");
         ask_adapter(start_.library->look, start_.server, &now);
     }
-    if (linux_.is_of_kit() && start_.library->claims_durability == nullptr)
+    if (linux_.is_of_kit() && start_.library->output_facts == nullptr)
         has_sent_ |= linux_.has_kit_promised(now);
     if (now.role == WT_NOT_KNOWN_YET) return hide();
     losses_.clear();
@@ -63,6 +63,8 @@ void LibraryServer::look() {
     if (hold_ups_.any()) has_sent_ = false;
     if (is_half_changed) return hide();
     seen_ = now;
+    const auto output_facts = start_.library->output_facts;
+    has_shown_state_ = output_facts == nullptr || output_facts(start_.server).has_state;
     if (!linux_.is_of_kit())
         has_sent_ |= linux_.has_promised(now.term != before.term || now.vote != before.vote);
     if (seen_.first == 0) seen_.first = 1;
@@ -102,7 +104,7 @@ void LibraryServer::look_at_log() {
 
 void LibraryServer::show(const wt_state& before, bool is_behind) {
     if (world_.tracing()) {
-        std::string changes = changes_between(before, seen_, can_.shows_only_applied);
+        std::string changes = changes_between(before, seen_, can_);
         if (!changes.empty()) trace(TraceKind::Wake, std::move(changes));
     }
     const bool new_term = seen_.term != before.term;
@@ -132,10 +134,10 @@ void LibraryServer::show(const wt_state& before, bool is_behind) {
                      .disk_has_failed = disk_.has_failed(),
                      .has_received = has_received_,
                      .is_behind = is_behind};
-    if (start_.library->claims_durability != nullptr) {
+    if (start_.library->output_facts != nullptr) {
         step.speaks = true;
-        step.is_known = start_.library->claims_durability(start_.server) && !disk_.is_syncing() &&
-                        !disk_.has_unsynced();
+        step.is_known = start_.library->output_facts(start_.server).is_durable &&
+                        !disk_.is_syncing() && !disk_.has_unsynced();
     }
     if (is_locked(*start_.library, start_.server)) {
         // The next step that shows the log makes up for this one.
@@ -188,6 +190,11 @@ void LibraryServer::look_at_members() {
         start_.broken("shows a learner that is no server of the scenario");
     members_ = Configuration(std::move(members));
     world_.on_library_members();
+}
+
+std::optional<Instant> LibraryServer::last_message() const {
+    const auto output_facts = start_.library->output_facts;
+    return output_facts == nullptr ? std::nullopt : output_facts(start_.server).last_message;
 }
 
 ServerFacts LibraryServer::facts_of(const wt_state& state) const {

@@ -54,7 +54,7 @@ LibraryRequests::Call LibraryRequests::operate(const ClientRequest& request) {
         return nullptr;
     }
     const uint64_t number = new_number();
-    StoreRequests::Opened opened = shared_.of_store.open(request, number);
+    StoreRequests::Opened opened = shared_.of_store.open(request, number, world_.now());
     if (opened.answer) node_.reply(*std::move(opened.answer));
     if (!opened.pass) return nullptr;
     const std::optional<KvCommand> command = decode_kv_command(request.body.bytes());
@@ -175,7 +175,7 @@ LibraryRequests::Answer LibraryRequests::refusal(uint64_t request, ServerId lead
 void LibraryRequests::send(const Answer& answer) {
     const auto asker = open_.extract(answer.request);
     if (asker.empty()) {
-        auto operation = shared_.of_store.close(answer.request, answer.reply);
+        auto operation = shared_.of_store.close(answer.request, answer.reply, world_.now());
         if (operation) node_.reply(*std::move(operation));
         return;
     }

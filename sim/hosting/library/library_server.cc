@@ -79,6 +79,12 @@ LibraryServer::Host LibraryServer::make_host() {
     host.refuse = [](wt_host* h, uint64_t request, uint32_t leader) {
         self(h).refuse(request, ServerId(leader));
     };
+    host.answer_unknown = [](wt_host* h, uint64_t request) {
+        self(h).acts_.emplace_back(Answer{request, {.status = ReplyStatus::Unknown}});
+    };
+    host.is_given_up = [](wt_host* h, uint64_t request) {
+        return self(h).cluster_->requests.of_store.is_given_up(request);
+    };
     host.log = [](wt_host* h, const char* line) {
         World& world = self(h).world_;
         if (!world.tracing() || self(h).start_.has_ended) return;
@@ -186,6 +192,7 @@ bool LibraryServer::start(const Recovered&) {
     state_.emplace(make_machine_());
     applied_ = loaded_ = LogIndex();
     seen_ = wt_state{};
+    has_shown_state_ = false;
     learners_ = 0;
     last_term_ = Term();
     members_ = first_members_;

@@ -67,6 +67,8 @@ class LibraryServer final : public HostedServer {
     // As they were when the server had last finished its work.
     ServerFacts facts() const override { return facts_of(seen_); }
     ServerFacts latest_facts() const override { return facts_of(latest_); }
+    bool has_shown_state() const override { return has_shown_state_; }
+    std::optional<Instant> last_message() const override;
     Term last_term() const override { return last_term_; }
     uint64_t machine_digest() const override { return state_->digest(); }
     MachineUse machine_use() const override {
@@ -89,7 +91,7 @@ class LibraryServer final : public HostedServer {
     friend LibraryLinux;
     bool running() const { return start_.server != nullptr; }
 
-    struct Host : wt_host {
+    struct Host : FullHost {
         LibraryServer* server = nullptr;
     };
     static Host make_host();
@@ -172,7 +174,7 @@ class LibraryServer final : public HostedServer {
     LibraryLinux linux_;
     LibraryFiles files_;
     LibraryRequests requests_{world_, node_, start_, cluster_->requests, can_.learners};
-    LibraryHoldUps hold_ups_{world_, start_, cluster_->hold_ups, can_.shows_only_applied};
+    LibraryHoldUps hold_ups_{world_, start_, cluster_->hold_ups, can_};
 
     std::vector<std::string> losses_;  // of the crashes since it has last shown a state
     std::optional<ReplicatedState> state_;
@@ -202,6 +204,7 @@ class LibraryServer final : public HostedServer {
     Duration wall_step_;  // the sum of its steps back, which only the wall clock follows
     Instant busy_until_;  // on the library's clock: its calls have taken the time up to here
     wt_state seen_{};
+    bool has_shown_state_ = false;
     bool is_witness_ = false;       // as last seen, also before a crash
     std::string_view entry_bytes_;  // of the last entry_at
     uint64_t learners_ = 0;         // these three: as seen

@@ -10,6 +10,7 @@
 #include "core/base/text.h"
 #include "sim/hosting/library/library_server.h"
 #include "sim/hosting/loader/system_call_trap.h"
+#include "sim/observe/findings.h"
 #include "sim/world/stuck_mark.h"
 #include "sim/world/world.h"
 
@@ -38,6 +39,14 @@ std::string LibraryServer::describe() const {
         return fmt::format("  has not returned from wavetank_create{}\n{}", paused, threads);
     const ServerFacts now = facts();
     if (!can_.shows_state && !now.term) return fmt::format("  runs{}\n{}", paused, threads);
+    if (!has_shown_state_)
+        return fmt::format("  runs{}, but has shown no role since its start\n{}", paused, threads);
+    if (can_.shows_only_commit) {
+        const bool is_present = can_.shows_followers && (now.leads() || can_.shows_candidates);
+        return fmt::format("  {}{}{} in term {}\n{}", is_present ? "" : "was last shown as ",
+                           name_of(now.role), paused, now.term.value(),
+                           can_.shows_indexes ? phrase("  committed {}\n", now.commit) : "");
+    }
     const std::string log =
         can_.shows_only_applied
             ? fmt::format("has applied up to {}", now.applied.value())
@@ -142,7 +151,7 @@ void LibraryServer::trace(TraceKind kind, std::string words) {
     world_.trace({kind, node_.id(), {}}, std::move(words));
 }
 
-std::string changes_between(const wt_state& before, const wt_state& now, bool shows_only_applied) {
+std::string changes_between(const wt_state& before, const wt_state& now, const Capabilities& can) {
     std::vector<std::string> changes;
     const auto compare = [&](const char* what, uint64_t wt_state::*field) {
         if (before.*field == now.*field) return;
@@ -155,11 +164,9 @@ std::string changes_between(const wt_state& before, const wt_state& now, bool sh
     if (now.vote != 0 && (before.vote != now.vote || before.term != now.term)) {
         changes.push_back(fmt::format("votes for {}", now.vote));
     }
-    if (!shows_only_applied) {
-        compare("last index", &wt_state::last);
-        compare("commit", &wt_state::commit);
-    }
-    compare("applied", &wt_state::applied);
+    if (!can.shows_only_applied && !can.shows_only_commit) compare("last index", &wt_state::last);
+    if (!can.shows_only_applied) compare("commit", &wt_state::commit);
+    if (!can.shows_only_commit) compare("applied", &wt_state::applied);
     return fmt::format("{}", fmt::join(changes, ", "));
 }
 

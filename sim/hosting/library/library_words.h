@@ -4,6 +4,7 @@
 #include <string>
 
 #include "core/system/wavetank_system.h"
+#include "sim/world/capabilities.h"
 #include "sim/world/server_facts.h"
 
 namespace wavetank {
@@ -15,6 +16,6 @@ inline Role role_of(const wt_state& state) {
 }
 
 // For example "term 3 -> 4, becomes candidate"; empty if nothing has changed.
-std::string changes_between(const wt_state& before, const wt_state& now, bool shows_only_applied);
+std::string changes_between(const wt_state& before, const wt_state& now, const Capabilities& can);
 
 }  // namespace wavetank

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,22 @@ namespace wavetank {
 
 class LibraryCopy;
 class LinuxPort;
+
+// What a server that is a process has shown, beyond wt_state.
+struct OutputFacts {
+    bool has_state = false;   // it has printed a term
+    bool is_durable = false;  // so are its term and vote, once the disk has nothing left to do
+    std::optional<Instant> last_message = {};  // see HostedServer
+};
+
+// The host of each server. The C interface has no use for these functions, because a library
+// neither keeps connections to clients nor answers that it does not know.
+struct FullHost : wt_host {
+    // Tells the client of a write that its outcome is unknown.
+    void (*answer_unknown)(wt_host* host, uint64_t request) = nullptr;
+    // True if the client has gone on to another operation.
+    bool (*is_given_up)(wt_host* host, uint64_t request) = nullptr;
+};
 
 class SystemLibrary {
  public:
@@ -49,8 +66,8 @@ class SystemLibrary {
     std::function<decltype(wavetank_checks)> checks;
     decltype(&wavetank_hold_ups) hold_ups = nullptr;
     // For a system whose state comes from its output; otherwise null. Each state then counts as
-    // spoken. This says whether its term and vote are durable once the disk has nothing left to do.
-    bool (*claims_durability)(void* server) = nullptr;
+    // spoken.
+    OutputFacts (*output_facts)(void* server) = nullptr;
     // See LinuxOptions::real_paths.
     std::vector<std::string> real_paths;
 
@@ -126,9 +143,11 @@ struct Libraries {
     const SystemLibrary* first = nullptr;
     const SystemLibrary* later = nullptr;
     LibraryHabits habits = {};
+    std::optional<ExecutableTraits> of_executable = {};  // if its functions drive a process
 
     // In an upgrade, both versions must support an order.
     Capabilities can() const {
+        if (of_executable) return capabilities_of_executable(*of_executable);
         LibraryExports both = first->exports() & later->exports();
         both.habits = habits;
         return capabilities_of_library(both);

@@ -1,7 +1,6 @@
 #include "tools/runner/executable/executable_trial.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
@@ -12,6 +11,7 @@
 #include "sim/hosting/trial.h"
 #include "sim/observe/observation.h"
 #include "sim/run/simulation.h"
+#include "tools/runner/executable/client_trial.h"
 #include "tools/runner/workers/isolated.h"
 #include "worker.pb.h"
 
@@ -19,11 +19,6 @@ namespace wavetank {
 namespace executable_trial {
 namespace {
 
-// With these, each operation has each of its outcomes several times.
-constexpr uint64_t kOperations = 64;
-constexpr uint32_t kKeys = 8;
-constexpr uint32_t kValues = 2;
-constexpr Duration kTimeForFirstAnswer = seconds(40);
 // In this time the followers learn of the last commit.
 constexpr Duration kRest = seconds(1);
 
@@ -38,116 +33,100 @@ Setup setup_of_trial(const SystemSetup& system) {
     setup.system = system;
     setup.oracles = false;
     setup.liveness.owed = false;
-    setup.duration = seconds(300);
-    WorkloadSetup& clients = setup.workload;
-    clients.clients = 1;
-    clients.operations_max = kOperations;
-    clients.operation_timeout = seconds(2);
-    clients.think = {.kind = LatencyKind::Constant, .base = milliseconds(10)};
-    clients.keys = kKeys;
-    clients.values = ValueDomain::Small;
-    clients.small_values = kValues;
-    clients.mix = {.get = 1, .put = 1, .append = 0, .cas = system.exports.cas, .erase = 0};
+    setup.duration = seconds(3600);  // the trial ends it
+    setup.workload.clients = 0;
+    setup.workload.operation_timeout = seconds(2);
     return setup;
 }
 
-// Sends one note, at the first answer.
-ExecutableFacts run(const SystemSetup& system, Observer* observer, const LiveReport& report) {
+struct Observed {
+    TriedClients clients;
     ExecutableFacts facts;
+    uint32_t servers = 0;
+    bool has_synced = false;
+};
+
+// Sends one note, at the first answer.
+Observed observe(const SystemSetup& system, const LiveReport& report) {
+    const Setup setup = setup_of_trial(system);
+    Observed seen{.servers = setup.servers};
+    SyncWatch watch;
     {
         Simulation simulation(
-            setup_of_trial(system), 1,
-            {.observer = observer, .events = &report.progress->events, .executable = &facts});
-        bool is_answered = false;
-        Instant end = Instant{} + kTimeForFirstAnswer;
-        for (Instant now; (now = simulation.time_of_next_event()) < end && simulation.step();) {
-            uint64_t answers = 0;
-            for (const ExecutableFacts::Answers& each : facts.answers)
-                answers += each.done + each.absent;
-            if (answers > 0 && !std::exchange(is_answered, true)) {
-                end = Instant::never();
-                report.note("answered");
-            }
-            if (answers + simulation.unanswered() >= kOperations) end = std::min(end, now + kRest);
+            setup, 1,
+            {.observer = &watch, .events = &report.progress->events, .executable = &seen.facts});
+        seen.clients = try_clients(setup, simulation, seen.facts, [&] { report.note("answered"); });
+        const Instant rested = simulation.time_of_next_event() + kRest;
+        // A server may start later than the majority.
+        const auto is_over = [&](Instant now) {
+            const std::size_t senders = seen.facts.senders.size();
+            return now >= rested + (senders == 0 || senders == setup.servers ? Duration()
+                                                                             : kTimeForFirstAnswer);
+        };
+        while (seen.clients.mistake.empty() && !is_over(simulation.time_of_next_event()) &&
+               simulation.step()) {
         }
     }
-    return facts;
+    seen.has_synced = watch.has_synced;
+    return seen;
 }
 
 std::string with_output(const std::string& words, const std::string& output) {
     return output.empty() ? words : words + "; its last lines:\n" + indented(output, "  ");
 }
 
-// Empty if the client fits the server.
-std::string mistake_of_client(const ExecutableFacts& facts) {
-    const ExecutableFacts::Answers& reads = facts.answers[WT_READ];
-    const ExecutableFacts::Answers& writes = facts.answers[WT_WRITE];
-    const auto not_understood = [](const char* what, const ExecutableFacts::Answers& answers) {
-        return fmt::format("--client: no answer to {} is understood; the server has said '{}'",
-                           what, answers.example);
-    };
-    if (writes.not_understood > 0 && writes.done == 0) return not_understood("a write", writes);
-    if (reads.not_understood > 0 && reads.done == 0)
-        return not_understood("a read of a key that exists", reads);
-    if (reads.not_understood > 0 && reads.absent == 0)
-        return not_understood("a read of a missing key", reads);
-    // If only some values are wrong, the server has a bug, which its runs will show.
-    if (facts.unwritten_reads > 0 && (facts.unwritten_reads == reads.done || reads.absent == 0)) {
+// Empty if all that the user has named takes part.
+std::string mistake_of_processes(const Executable& executable, const Observed& seen) {
+    const ExecutableFacts& facts = seen.facts;
+    if (!executable.client_command.empty() &&
+        !facts.ports_of_client_program.contains(facts.client_port)) {
         return fmt::format(
-            "--client: in a trial run without faults, {}; one has returned the value '{}', which "
-            "no client has written",
-            reads.absent == 0 ? "no read says that a key is missing"
-                              : "no read returns a value as the server got it",
-            facts.unwritten_example);
+            "--client-exec: no client uses this program, because the server itself listens on "
+            "their port {}; give the port of the program with --client line:PORT",
+            facts.client_port);
     }
-    if (writes.done > 0 && reads.done + reads.absent > 0) return "";
-    const std::string closed = fmt::format(
-        "no server listens on its port; clients have tried port {} of server 1, which has opened "
-        "{}{}",
-        facts.client_port, facts.open_ports.empty() ? "none" : "",
-        fmt::join(facts.open_ports, ", "));
-    const char* what = facts.requests == 0  ? closed.c_str()
-                       : writes.done > 0    ? "the servers store values, but serve no read"
-                       : facts.refusals > 0 ? "the servers refuse to serve; can they reach each "
-                                              "other, and elect a leader?"
-                                            : "the servers do not answer; is it their protocol?";
-    return with_output(
-        fmt::format("--client: in a trial run without faults, {}\nserver 1 has run for {} or more",
-                    what, to_string(kTimeForFirstAnswer)),
-        facts.last_lines);
+    for (uint32_t id = 1; id <= seen.servers && !facts.senders.empty(); ++id) {
+        if (facts.senders.contains(id)) continue;
+        return fmt::format(
+            "--exec: in a trial run without faults, server {} sends nothing to the other servers; "
+            "does its command fit it, and do the others know it?",
+            id);
+    }
+    return "";
 }
 
-// Empty if the patterns fit the log.
-std::string mistake_of_patterns(const ExecutableFacts& facts, std::size_t leaders) {
-    if (leaders == 0) {
+// Adds what the lines of all servers together show. Returns the mistake of the patterns, if any.
+std::string learn_from_lines(const Executable& executable, const ExecutableFacts& facts,
+                             ExecutableTraits* traits, worker::TriedExecutable* tried) {
+    std::size_t leaders = 0;
+    uint64_t lowest = UINT64_MAX;
+    uint64_t highest = 0;
+    for (const auto& [id, state] : facts.states) {
+        leaders += state.role == WT_LEADER && state.term > 0 ? 1 : 0;
+        lowest = std::min(lowest, state.commit);
+        highest = std::max(highest, state.commit);
+    }
+    traits->shows_leaders = leaders > 0;
+    // An index that is printed only now and then would make a correct server seem to lag.
+    traits->shows_commit =
+        leaders > 0 && lowest == highest && lowest >= facts.answers[WT_WRITE].done;
+    if (!executable.status.empty() && leaders == 0) {
         return with_output(
             "--status: in a trial run, no pattern shows the leader and its term\nserver 1 has run",
             facts.last_lines);
     }
-    if (leaders < facts.states.size()) return "";
-    return "--status: in a trial run, all servers seem to lead; does a pattern also fit lines "
-           "about other servers? {id} fits only a server's own id";
-}
-
-void learn_from_answers(const ExecutableFacts& facts, bool has_cas,
-                        worker::TriedExecutable* tried) {
-    const ExecutableFacts::Answers& cas = facts.answers[WT_CAS];
-    const bool is_served =
-        cas.not_understood > 0 ? cas.done > 0 && cas.absent > 0 : cas.done + cas.absent > 0;
-    tried->set_cas(is_served);
-    if (has_cas && !is_served) {
-        tried->add_warnings(
-            "the server does not answer compare-and-set, so clients only read and write" +
-            (cas.example.empty() ? "" : "; it has said '" + cas.example + "'"));
+    if (!executable.status.empty() && leaders == facts.states.size()) {
+        return "--status: in a trial run, all servers seem to lead; does a pattern also fit lines "
+               "about other servers? {id} fits only a server's own id";
     }
-    for (const int kind : {WT_WRITE, WT_READ}) {
-        const ExecutableFacts::Answers& answers = facts.answers[static_cast<std::size_t>(kind)];
-        if (answers.not_understood == 0) continue;
-        tried->add_warnings(
-            fmt::format("some answers are not understood, so their outcome is unknown; one is '{}'",
-                        answers.example));
-        return;
+    if (traits->shows_commit) return "";
+    if (facts.names_commit) {
+        return "--status: in a trial run, {commit} does not show each new commit index of each "
+               "server, so it cannot be used; remove it";
     }
+    if (highest > 0)
+        tried->add_warnings("the commit index is not used, because not all servers print each one");
+    return "";
 }
 
 worker::TriedExecutable try_here(const SystemSetup& system, const LiveReport& report) {
@@ -162,27 +141,21 @@ worker::TriedExecutable try_here(const SystemSetup& system, const LiveReport& re
             "this processor cannot hide its instruction rdrand, so the runs of a server that uses "
             "it, as std::random_device does, do not repeat");
     }
-    SyncWatch watch;
-    const ExecutableFacts facts = run(system, &watch, report);
-    std::size_t leaders = 0;
-    uint64_t lowest = UINT64_MAX;
-    uint64_t highest = 0;
-    for (const auto& [id, state] : facts.states) {
-        leaders += state.role == WT_LEADER && state.term > 0 ? 1 : 0;
-        lowest = std::min(lowest, state.commit);
-        highest = std::max(highest, state.commit);
-    }
-    tried.set_error(mistake_of_client(facts));
-    if (tried.error().empty() && !system.executable.status.empty())
-        tried.set_error(mistake_of_patterns(facts, leaders));
-    learn_from_answers(facts, system.exports.cas, &tried);
-    tried.set_syncs_files(watch.has_synced);
-    tried.set_shows_term(leaders > 0);
-    // An index that is printed only now and then would make a correct server seem to lag.
-    tried.set_shows_indexes(leaders > 0 && lowest == highest &&
-                            lowest >= facts.answers[WT_WRITE].done);
-    if (highest > 0 && !tried.shows_indexes())
-        tried.add_warnings("the commit index is not used, because not all servers print each one");
+    const Observed seen = observe(system, report);
+    const ExecutableFacts& facts = seen.facts;
+    ExecutableTraits traits = system.traits.value();
+    for (const auto field : ExecutableTraits::kFields) traits.*field |= facts.printed.*field;
+    traits.cas = seen.clients.cas;
+    traits.syncs_files &= seen.has_synced;
+    traits.replicates = !facts.senders.empty();
+    std::string mistake = seen.clients.mistake;
+    if (!seen.clients.is_served && facts.answers[WT_WRITE].not_understood == 0)
+        mistake = with_output(mistake, facts.last_lines);
+    if (mistake.empty()) mistake = mistake_of_processes(system.executable, seen);
+    if (mistake.empty()) mistake = learn_from_lines(system.executable, facts, &traits, &tried);
+    tried.set_error(mistake);
+    for (const std::string& warning : seen.clients.warnings) tried.add_warnings(warning);
+    for (const auto field : ExecutableTraits::kFields) tried.add_traits(traits.*field);
     tried.set_files_digest(facts.inputs.files);
     tried.set_processor_digest(facts.inputs.processor);
     return tried;
@@ -214,9 +187,9 @@ Error error_of_early_end(const ProcessEnd& end, bool is_maelstrom) {
 }
 
 Result<SystemSetup> try_in_worker(const Executable& executable, Duration timeout) {
-    const Result<LibraryExports> exports = exports_of(executable);
-    if (!exports.ok()) return exports.error();
-    SystemSetup system{.exports = exports.value(), .executable = executable};
+    const Result<ExecutableTraits> named = traits_of(executable);
+    if (!named.ok()) return named.error();
+    SystemSetup system{.executable = executable, .traits = named.value()};
     const auto run = [&](const RunTask&, const LiveReport& report) {
         return try_here(system, report).SerializeAsString();
     };
@@ -233,11 +206,10 @@ Result<SystemSetup> try_in_worker(const Executable& executable, Duration timeout
     if (!tried.error().empty()) return Error{printable(tried.error())};
     for (const std::string& warning : tried.warnings())
         fmt::print(stderr, "warning: {}\n", printable(warning));
-    system.exports.cas = tried.cas();
-    system.exports.indexes = !tried.shows_indexes();  // they are all copies of one
-    system.exports.habits.shows_term = tried.shows_term();
-    system.exports.habits.shows_indexes = tried.shows_indexes();
-    system.exports.habits.syncs_files &= tried.syncs_files();
+    ExecutableTraits traits;
+    int place = 0;
+    for (const auto field : ExecutableTraits::kFields) traits.*field = tried.traits(place++);
+    system.traits = traits;
     system.inputs = {tried.files_digest(), tried.processor_digest()};
     return system;
 }
@@ -268,7 +240,14 @@ Result<SystemSetup> load_executable(const Executable& executable, const std::str
     const Result<SystemSetup> upgraded = executable_trial::try_in_worker(later, timeout);
     if (!upgraded.ok()) return Error{"with the command of --upgrade, " + upgraded.error().message};
     system.value().upgrade = upgrade;
-    system.value().exports = system.value().exports & upgraded.value().exports;
+    const ExecutableTraits before = system.value().traits.value();
+    const ExecutableTraits after = upgraded.value().traits.value();
+    if (before.cas && !after.cas) {
+        return Error{
+            "--upgrade: in a trial run without faults, this command does not serve "
+            "compare-and-set, but that of --exec does"};
+    }
+    system.value().traits = before.upgraded_to(after);
     system.value().inputs.files += upgraded.value().inputs.files;
     return system;
 }

@@ -23,38 +23,78 @@ bool is_inside(const std::filesystem::path& path, const std::filesystem::path& f
     return !missing && std::ranges::mismatch(outer, inner).in1 == outer.end();
 }
 
-}  // namespace
+std::string_view protocol_of(const Executable& executable) {
+    return std::string_view(executable.client).substr(0, executable.client.find(':'));
+}
 
-Result<SystemSetup> load_saved_executable(const ScenarioOrigin& origin,
-                                          const std::vector<std::string>& allowed) {
+void add_missing(const std::vector<std::string>& more, std::vector<std::string>* all) {
+    for (const std::string& each : more) {
+        if (!std::ranges::contains(*all, each)) all->push_back(each);
+    }
+}
+
+// The folders of the file that its commands get. With another command, those that are not allowed
+// may have been only for the old one.
+Result<std::vector<std::string>> allowed_folders(const Executable& saved, const Executable& given,
+                                                 bool runs_saved_command) {
     const auto is_allowed = [&](const std::string& path) {
-        return std::ranges::any_of(allowed,
+        return std::ranges::any_of(given.folders,
                                    [&](const auto& each) { return is_inside(path, each); });
     };
     const passwd* user = ::getpwuid(::getuid());
-    if (user != nullptr && is_inside(user->pw_dir, ".") && !is_allowed(".")) {
+    if (runs_saved_command && user != nullptr && is_inside(user->pw_dir, ".") && !is_allowed(".")) {
         return Error{
             "has a command, which could read your whole home folder from here; run it in the "
             "folder of its project, or allow that with --read ."};
     }
-    Executable executable = origin.executable;
+    std::vector<std::string> folders;
     std::string missing;
-    for (const std::string& folder : executable.folders) {
-        if (!is_inside(folder, ".") && !is_allowed(folder))
+    for (const std::string& folder : saved.folders) {
+        if (is_inside(folder, ".") || is_allowed(folder)) {
+            folders.push_back(folder);
+        } else {
             missing += " --read " + shell_quoted(folder);
+        }
     }
-    if (!missing.empty())
-        return Error{"has a command that reads files outside this folder; allow that with" +
-                     missing};
-    for (const std::string& folder : allowed) {
-        if (std::ranges::count(executable.folders, folder) == 0)
-            executable.folders.push_back(folder);
+    if (missing.empty() || !given.command.empty()) return folders;
+    return Error{"has a command that reads files outside this folder; allow that with" + missing};
+}
+
+}  // namespace
+
+Result<SystemSetup> with_options(const ScenarioOrigin& origin, const SystemSetup& given) {
+    const Executable& options = given.executable;
+    SystemSetup system{.upgrade = given.upgrade.empty() ? origin.upgrade : given.upgrade,
+                       .executable = origin.executable};
+    Executable& all = system.executable;
+    if (!options.command.empty()) all.command = options.command;
+    if (!options.client.empty()) {
+        if (protocol_of(options) != "http") all.http.clear();
+        all.client = options.client;
     }
-    Result<SystemSetup> system = load_executable(executable, origin.upgrade);
+    if (!options.client_command.empty()) all.client_command = options.client_command;
+    if (!options.http.empty()) all.http = options.http;
+    add_missing(options.status, &all.status);
+    const bool runs_saved_command = all.command != options.command ||
+                                    all.client_command != options.client_command ||
+                                    system.upgrade != given.upgrade;
+    auto folders = allowed_folders(origin.executable, options, runs_saved_command);
+    if (!folders.ok()) return folders.error();
+    all.folders = std::move(folders.value());
+    add_missing(options.folders, &all.folders);
+    return system;
+}
+
+Result<SystemSetup> load_saved_executable(const ScenarioOrigin& origin, const SystemSetup& given,
+                                          Duration timeout) {
+    const Result<SystemSetup> untried = with_options(origin, given);
+    if (!untried.ok()) return untried;
+    Result<SystemSetup> system =
+        load_executable(untried.value().executable, untried.value().upgrade, timeout);
     if (system.ok()) return system;
     std::error_code none;
-    const bool has_moved =
-        !origin.directory.empty() && !std::filesystem::equivalent(origin.directory, ".", none);
+    const bool has_moved = !given.is_executable() && !origin.directory.empty() &&
+                           !std::filesystem::equivalent(origin.directory, ".", none);
     if (!has_moved) return Error{"is a run with " + system.error().message};
     return Error{
         fmt::format("needs the files of the folder in which it was saved; first do cd {}\nHere it "

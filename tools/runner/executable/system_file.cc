@@ -4,22 +4,44 @@
 
 #include "core/base/text.h"
 #include "scenarios/language/parse.h"
-#include "tools/runner/executable/executable_trial.h"
+#include "tools/runner/executable/saved_executable.h"
 
 namespace wavetank {
 
-Result<SystemSetup> load_system_file(const LibraryPaths& paths, Duration timeout) {
-    const std::string text = read_file(paths.library).value_or("");
-    if (text.starts_with(ELFMAG) || text.find("executable") == text.npos)
-        return load_system(paths, timeout);
-    if (const Result<Setup> setup = parse_scenario(text, paths.library); !setup.ok())
+Result<Executable> executable_in(const std::string& system_file) {
+    const std::string text = read_file(system_file).value_or("");
+    if (text.starts_with(ELFMAG) || !text.contains("executable")) return Executable();
+    if (const Result<Setup> setup = parse_scenario(text, system_file); !setup.ok())
         return Error{"--system: " + setup.error().message};
-    const Executable executable = origin_of(text).executable;
-    if (executable.command.empty()) return load_system(paths, timeout);
+    return origin_of(text).executable;
+}
+
+Result<SystemSetup> load_system_file(const LibraryPaths& paths, const Executable& options,
+                                     Duration timeout) {
+    const Result<Executable> executable = executable_in(paths.library);
+    if (!executable.ok()) return executable.error();
+    if (executable.value().command.empty()) {
+        if (auto error = refuse_options(options)) return *error;
+        return load_system(paths, timeout);
+    }
     if (paths.upgrade) return Error{"--upgrade: give the two commands with --exec and --upgrade"};
-    Result<SystemSetup> system = load_executable(executable, "", timeout);
-    if (system.ok()) system.value().library = paths.library;
+    Result<SystemSetup> system =
+        load_saved_executable({.executable = executable.value()}, {.executable = options}, timeout);
+    if (!system.ok())
+        return Error{printable("--system '" + paths.library + "' ") + system.error().message};
+    // With further options, the file alone does not repeat a run.
+    if (!refuse_options(options)) system.value().library = paths.library;
     return system;
+}
+
+std::optional<Error> refuse_options(const Executable& options) {
+    const char* option = !options.client.empty()           ? "--client"
+                         : !options.client_command.empty() ? "--client-exec"
+                         : !options.http.empty()           ? "--http"
+                         : !options.status.empty()         ? "--status"
+                                                           : nullptr;
+    if (option == nullptr) return std::nullopt;
+    return Error{std::string(option) + " needs --exec, or a file with the block executable"};
 }
 
 }  // namespace wavetank

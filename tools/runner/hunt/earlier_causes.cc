@@ -96,7 +96,8 @@ EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results,
         OneRunOptions options;
         if (origin.check_determinism) options.time_of_new_process = runner.options().timeout;
         const RunRecord record = first_failure(runner, setup.value(), known.file_seed, options);
-        if (record.verdict() == Verdict::Pass) earlier.passing.insert(known.cause);
+        if (record.verdict() == Verdict::Pass && lost_need(origin, setup.value().system).empty())
+            earlier.passing.insert(known.cause);
         const Finding* finding = main_finding(record);
         if (record.verdict() != Verdict::Fail || finding == nullptr) continue;
         if (finding->step > 0 &&

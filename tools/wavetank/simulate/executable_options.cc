@@ -1,7 +1,5 @@
 #include "tools/wavetank/simulate/executable_options.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <filesystem>
 
@@ -32,16 +30,10 @@ Result<Executable> read_executable(const Arguments& given) {
                           .http = option::kHttp.all(given),
                           .status = option::kStatus.all(given),
                           .folders = option::kRead.all(given)};
-    if (!option::kExec.in(given)) {
-        for (const Option* other : std::array<const Option*, 4>{
-                 &option::kClient, &option::kClientExec, &option::kHttp, &option::kStatus}) {
-            if (other->in(given)) return Error{fmt::format("--{} needs --exec", other->name)};
-        }
-        return executable;
-    }
-    if (executable.command.empty()) return Error{"--exec: it names no program"};
-    for (const std::string& command :
-         {executable.command, executable.client_command, option::kUpgrade.text(given)})
+    if (option::kExec.in(given) && executable.command.empty())
+        return Error{"--exec: it names no program"};
+    const std::string upgrade = option::kExec.in(given) ? option::kUpgrade.text(given) : "";
+    for (const std::string& command : {executable.command, executable.client_command, upgrade})
         allow_files_of(command, &executable.folders);
     return executable;
 }

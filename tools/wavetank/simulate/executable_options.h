@@ -6,7 +6,7 @@
 
 namespace wavetank {
 
-// Without --exec, it has only the folders that the commands of scenario files may read.
+// Without --exec, it has only what is added to the executables of scenario files.
 Result<Executable> read_executable(const Arguments& given);
 
 // For the commands other than `run`, which explains them.

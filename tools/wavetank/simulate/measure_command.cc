@@ -138,26 +138,25 @@ std::string name_of_library(const std::string& path) {
     return name.starts_with("lib") && name.size() > 3 ? name.substr(3) : name;
 }
 
-// That of --exec, which the runner has, or else the one that the files name; nothing if there is
-// none.
-Result<std::optional<SystemSetup>> executable_to_measure(const Arguments& given,
+// That of the files, with the options that `given` has; nothing if there is none.
+Result<std::optional<SystemSetup>> executable_to_measure(const SystemSetup& given,
                                                          const std::vector<LoadedScenario>& files,
-                                                         const Runner& runner) {
-    const SystemSetup system = runner.engine().system();
-    if (system.is_executable()) return std::optional(system);
-    std::optional<SystemSetup> saved;
-    std::optional<Executable> named;
+                                                         Duration timeout) {
+    std::optional<SystemSetup> untried;
     for (const LoadedScenario& file : files) {
-        const ScenarioOrigin origin = origin_of(file.text);
-        if (origin.executable.command.empty() || kLibraries.in(given)) continue;
-        if (named == origin.executable) continue;
-        if (named) return Error{"these files have different commands; give --exec"};
-        named = origin.executable;
-        const auto loaded = load_saved_executable(origin, system.executable.folders);
-        if (!loaded.ok()) return Error{printable("'" + file.file + "' " + loaded.error().message)};
-        saved = loaded.value();
+        ScenarioOrigin origin = origin_of(file.text);
+        if (given.is_executable()) origin = with_block_of_system(origin, file.file);
+        if (origin.executable.command.empty()) continue;
+        const Result<SystemSetup> own = with_options(origin, given);
+        if (!own.ok()) return Error{printable("'" + file.file + "' " + own.error().message)};
+        if (untried && untried->executable != own.value().executable)
+            return Error{"these files have different executables; measure them separately"};
+        untried = own.value();
     }
-    return saved;
+    if (!untried && !given.is_executable()) return untried;
+    const auto system = load_executable(untried.value_or(given).executable, "", timeout);
+    if (!system.ok()) return system.error();
+    return std::optional(system.value());
 }
 
 Result<Runner*> add_library(const Program& program, const std::string& path, const Runner& core,
@@ -165,20 +164,26 @@ Result<Runner*> add_library(const Program& program, const std::string& path, con
     if (!program.examples.empty())
         return Error{"--system is only for the key-value store of `wavetank`"};
     if (path.empty()) return Error{"--system is empty; give a library"};
-    const Result<SystemSetup> system = load_system_file({.library = path, .upgrade = std::nullopt});
+    // With --exec, the other options describe that command.
+    Executable options = core.engine().system().executable;
+    if (!options.command.empty()) options = {.folders = options.folders};
+    const Result<SystemSetup> system =
+        load_system_file({.library = path, .upgrade = std::nullopt}, options);
     if (!system.ok()) return system.error();
     return &libraries->emplace_back(system.value(), core).runner;
 }
 
 // The server that this command starts, with the clients of --exec.
-Result<Runner*> add_command(Arguments given, const std::string& command, const Runner& core,
+Result<Runner*> add_command(Arguments given, const std::string& command,
+                            const std::vector<LoadedScenario>& files, const Runner& core,
                             std::list<Library>* libraries) {
     given.options[option::kExec.name] = {command};
     const Result<Executable> executable = read_executable(given);
     if (!executable.ok()) return executable.error();
-    const auto system = load_executable(executable.value(), "", core.options().timeout);
+    const auto system =
+        executable_to_measure({.executable = executable.value()}, files, core.options().timeout);
     if (!system.ok()) return system.error();
-    return &libraries->emplace_back(system.value(), core).runner;
+    return &libraries->emplace_back(system.value().value(), core).runner;
 }
 
 // Two versions of the user's Raft are compared with each other, and not with our core.
@@ -213,8 +218,15 @@ Result<std::vector<MeasuredSystem>> read_systems(const Program& program, const A
         systems.push_back(
             {"wavetank", is_core ? &core : &libraries->emplace_back(SystemSetup(), core).runner});
     }
-    const auto executable = executable_to_measure(given, files, core);
+    const SystemSetup options = core.engine().system();
+    const bool is_replaced = kLibraries.in(given) && !options.is_executable();
+    const auto executable = is_replaced
+                                ? std::optional<SystemSetup>()
+                                : executable_to_measure(options, files, core.options().timeout);
     if (!executable.ok()) return executable.error();
+    if (auto error = refuse_options(options.executable);
+        error && !executable.value() && paths.empty())
+        return *error;
     if (const std::optional<SystemSetup>& system = executable.value())
         systems.push_back({"executable", &libraries->emplace_back(*system, core).runner});
     for (const std::string& path : paths) {
@@ -281,9 +293,9 @@ Result<std::string> json_of_baseline(const Program& program, const Arguments& gi
     if (!baseline.is_command && !is_system_file(baseline.path))
         return read_text_file(baseline.path, {.name = "results", .bytes_max = 1 << 28});
     std::list<Library> libraries;
-    const Result<Runner*> runner = baseline.is_command
-                                       ? add_command(given, baseline.path, core, &libraries)
-                                       : add_library(program, baseline.path, core, &libraries);
+    const Result<Runner*> runner =
+        baseline.is_command ? add_command(given, baseline.path, request.scenarios, core, &libraries)
+                            : add_library(program, baseline.path, core, &libraries);
     if (!runner.ok()) return runner.error();
     request.systems = {
         {baseline.is_command ? "executable" : name_of_library(baseline.path), runner.value()}};

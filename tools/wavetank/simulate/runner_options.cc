@@ -10,7 +10,6 @@
 
 #include "core/base/text.h"
 #include "reports/result.h"
-#include "tools/runner/executable/executable_trial.h"
 #include "tools/runner/executable/system_file.h"
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/json_output.h"
@@ -58,13 +57,15 @@ Result<SystemSetup> read_system(const Program& program, const Arguments& argumen
     }
     Duration timeout = kRunTimeout;
     option::kTimeout.read(arguments, &timeout);
+    // A file may add its client and patterns, so the trial run comes later (saved_failures.h).
     if (option::kExec.in(arguments))
-        return load_executable(executable.value(), option::kUpgrade.text(arguments), timeout);
+        return SystemSetup{.upgrade = option::kUpgrade.text(arguments),
+                           .executable = executable.value()};
     LibraryPaths paths{.library = option::kSystem.text(arguments)};
     if (option::kUpgrade.in(arguments)) paths.upgrade = option::kUpgrade.text(arguments);
     if (paths.library.empty()) return Error{"--system is empty; give a library"};
     if (paths.upgrade == "") return Error{"--upgrade is empty; give a library"};
-    return load_system_file(paths, timeout);
+    return load_system_file(paths, executable.value(), timeout);
 }
 
 // Returns the exit code.
@@ -92,7 +93,10 @@ Result<int> with_runner(const Program& program, const Arguments& arguments,
     const Result<SystemSetup> system = read_system(program, arguments);
     if (!system.ok()) return system.error();
     Runner runner(*program.engine, options.value());
-    const bool is_given = !system.value().empty() || option::kRead.in(arguments);
+    const bool is_given = !system.value().empty() || system.value().executable != Executable();
+    if (auto error = refuse_options(system.value().executable);
+        error && (program.engine->system().real || !program.examples.empty()))
+        return *error;
     if ((is_given || !options.value().conformance) && !program.engine->system().real)
         runner.use_system(system.value());
     const std::optional<Finding> broken =

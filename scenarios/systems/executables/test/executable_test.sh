@@ -191,6 +191,13 @@ part_saved() {
         says "allow that with --read $outside"
         ends 0 run stranger.textproto --read ../private
         says "--exec '\./mine"
+        echo 'story: "It names the other file." duration: "1s" origin { system: "./stranger.textproto" }' >indirect.textproto
+        for route in indirect.textproto 'calm.textproto --system stranger.textproto'; do
+            read -ra route <<<"$route"
+            ends 64 run "${route[@]}"
+            says "allow that with --read $outside"
+            ends 0 run "${route[@]}" --read ../private
+        done
     done
 }
 
@@ -210,6 +217,100 @@ part_mistakes() {
     refused 'store values, but serve no read' --exec "./unsure $words"
     server silent 's/^        report();//'
     refused 'no pattern shows the leader' --exec "./silent $words" --status 'became {role} at term {term}'
+}
+
+# All that the user has named must take part.
+part_requirements() {
+    server good
+    local fixed='./good {id} {peers} {dir} 30 150'
+    ends 2 run calm.textproto --exec "$fixed" --set options.election_timeout_min=200ms
+    says 'no \{election_ms\}'
+    ends 2 measure calm.textproto --seeds 1..2 -j 1 --exec "$fixed" --vary options.heartbeat_interval=10ms,25ms
+    says 'no \{heartbeat_ms\}'
+    ends 0 run calm.textproto --exec "./good $words" --set options.heartbeat_interval=10ms
+    ends 2 run calm.textproto --exec "./good $words" --set options.heartbeat_interval=40ms
+    ends 2 run calm.textproto --exec "./good $words" --set options.snapshot_entries=5
+    refused 'no client uses this program' --exec "./good $words" --client-exec 'sleep 1000'
+    server only_writes 's/^    if (role != LEADER) {/if (*command == 67) { add(\&links[link].unsent, "WHAT\\n"); return; } &/'
+    refused 'does not serve compare-and-set' --exec "./good $words" --upgrade "./only_writes $words"
+    ends 2 run calm.textproto --exec "./only_writes $words" --upgrade "./good $words"
+    ends 0 run calm.textproto --exec "./only_writes $words" --upgrade "./good $words" --set 'clients.mix={get:1 put:1}'
+    server silent 's/^        report();//'
+    echo 'story: "The leader crashes." duration: "2s" step { at: "1s" crash { target { leader: true } } }' >leader.textproto
+    ends 0 run leader.textproto --exec "./good $words"
+    ends 2 run leader.textproto --exec "./silent $words"
+    says 'do not show which of them leads'
+
+    # A saved failure needs the lines that have revealed it.
+    local usurps='s/if (__builtin_popcountl(votes) \* 2 <= servers) return;//'
+    server usurping "$usurps"
+    server hiding "$usurps"'; s/^        report();//'
+    echo 'story: "Nobody hears another." clients { count: 0 } duration: "1s" liveness { owed: false }
+        step { partition { shape: ISOLATE target { servers: 1 } } }' >cut.textproto
+    ends 1 run cut.textproto --exec "./usurping $words" --out found
+    says 'election safety'
+    ends 2 run found --exec "./hiding $words"
+    says 'it failed in a system with leaders'
+    ends 0 run found --exec "./good $words"
+    ends 2 run calm.textproto --exec "./silent $words" --known-failure 'election safety' --strict-known
+    says 'UNCHECKED'
+    ends 1 run calm.textproto --exec "./good $words" --known-failure 'election safety' --strict-known
+    says 'GONE'
+}
+
+part_silence() {
+    local logs='s/^        report();/{ static long term; if (term != current_term * 3 + role) fprintf(stderr, "%s in %ld\\n", role == LEADER ? "leader" : role ? "candidate" : "follower", current_term); term = current_term * 3 + role; }/'
+    local after_restart='s/^    put_entry(0, 0, "");/& if (lseek(log_file, 0, SEEK_END) > 0)'
+    server logging "$logs"
+    server hanging "$logs; $after_restart pause();/"
+    echo 'story: "A restart." duration: "1s" step { at: "800ms" crash { target { servers: 2 } restart_after: "100ms" } }' >restart.textproto
+    ends 0 run restart.textproto --exec "./logging $words"
+    ends 1 run restart.textproto --exec "./hanging $words"
+    says 'server 2 has sent nothing'
+    echo 'step { after: "200ms" when { server { target { servers: 2 } is: FOLLOWER } } within: "2s" }' >>restart.textproto
+    ends 0 run restart.textproto --exec "./logging $words" --status '{role} in {term}'
+    ends 2 run restart.textproto --exec "./hanging $words" --status '{role} in {term}' --set liveness.owed=false
+    says 'has shown no role'
+    server absent 's/^    recover(words\[3\]);/if (id == 3) pause(); &/'
+    refused 'server 3 sends nothing' --exec "./absent $words"
+
+    # A pattern with a typing error must not make a former leader fail.
+    echo 'story: "The leader steps down." duration: "0s"
+        step { when { operations_ok: 5 } partition { shape: ISOLATE target { leader: true name: "old" } } }
+        step { after: "1s" heal_network {} }
+        step { when { server { target { named: "old" } is_not: LEADER } } within: "300ms" }' >deposed.textproto
+    local leaders=(--exec "./logging $words" --status '{role=leader}leader in {term}')
+    ends 64 run deposed.textproto "${leaders[@]}"
+    says 'when they become followers'
+    ends 0 run deposed.textproto "${leaders[@]}" --status '{role=follower}follower in {term}'
+    ends 2 run deposed.textproto "${leaders[@]}" --status '{role=follower}folower in {term}'
+}
+
+# The clients cause no outage.
+part_waits() {
+    server good
+    echo 'story: "The new leader serves." duration: "0s" clients { mix { put: 1 } }
+        step { when { operations_ok: 20 } partition { shape: ISOLATE target { leader: true } } }
+        step { after: "10ms" mark {} }
+        step { when { operations_ok: 20 since_mark: true } within: "2500ms" }' >served.textproto
+    ends 0 run served.textproto --seeds 1..3 -j 1 --exec "./good $words"
+    # Each write takes longer than the clients' request_timeout.
+    echo 'story: "Slow disks." duration: "0s" clients { count: 1 mix { put: 1 } request_timeout: "20ms" }
+        disk { write { constant: "30ms" } } step { when { operations_ok: 20 } within: "5s" }' >slow.textproto
+    ends 0 run slow.textproto --exec "./good $words"
+}
+
+part_known() {
+    local ignores='s/(expected && pair->value && strcmp(pair->value, expected) == 0)/expected/'
+    local forgets='s/put_entry(first, second, rest + 1)/put_entry(first, second, "NOP -")/'
+    server ignoring "$ignores"
+    server both "$ignores; $forgets"
+    echo 'story: "All restart." duration: "0s" clients { count: 1 }
+        step { when { operations_ok: 60 } stop_clients {} }
+        step { after: "100ms" crash { target { all: true } restart_after: "5ms" } } step { after: "1s" wait {} }' >restart.textproto
+    ends 0 run restart.textproto --known-failure 'linearizability: stored, but' --exec "./ignoring $words"
+    says KNOWN
+    ends 1 run restart.textproto --known-failure 'linearizability: stored, but' --exec "./both $words"
 }
 
 part_project() {

@@ -154,6 +154,7 @@ void MaelstromNode::pass_on(const nlohmann::json& message, const std::string& li
     }
     const std::string bytes = std::to_string(wt_random(host_)) + line;
     wt_send(host_, id, bytes.data(), bytes.size());
+    parts_.on_message();
 }
 
 void MaelstromNode::answer(const std::string& client, const nlohmann::json& body,

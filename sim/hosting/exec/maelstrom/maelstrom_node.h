@@ -49,6 +49,7 @@ class MaelstromNode final : public ServerLink {
         uint32_t first_number;  // in the name of server 1
         std::function<void(std::string_view)> write_input;
         OnAnswer on_answer;
+        std::function<void()> on_message;  // that it sends to another node
     };
     explicit MaelstromNode(Parts parts);
 

@@ -142,6 +142,44 @@ TEST(ClientProtocolTest, HttpUnderstandsOnlyItsTemplates) {
     EXPECT_EQ(protocol.answer(WT_WRITE, "HTTP/1.0 200 OK\r\n\r\ndone\n", true)->kind, Kind::Done);
 }
 
+// What this answer means with these patterns, in both of their orders.
+Kind meaning_of(int operation, const std::string& status, const std::string& body,
+                std::vector<std::string> patterns) {
+    patterns.insert(patterns.end(), {"read=GET /{key}", "write=PUT /{key} {value}", "absent=404",
+                                     "value=200 {value}", "ok=204"});
+    const auto meaning = [&] {
+        return http_protocol(patterns)
+            .value()
+            ->answer(operation, response(status, body), false)
+            ->kind;
+    };
+    const Kind first = meaning();
+    std::ranges::reverse(patterns);
+    EXPECT_EQ(meaning(), first);
+    return first;
+}
+
+TEST(ClientProtocolTest, TheNarrowestPatternCounts) {
+    const std::vector<std::string> errors = {"absent=200 Error: no rows*", "unknown=200 Error: *"};
+    EXPECT_EQ(meaning_of(WT_READ, "200", "Error: no rows here", errors), Kind::Absent);
+    EXPECT_EQ(meaning_of(WT_READ, "200", "Error: timeout", errors), Kind::Unknown);
+    EXPECT_EQ(meaning_of(WT_READ, "200", "null", {"absent=200 null"}), Kind::Absent);
+    EXPECT_EQ(meaning_of(WT_READ, "200", "abc", {"absent=200"}), Kind::Done);
+    EXPECT_EQ(meaning_of(WT_WRITE, "503", "ask 2", {"unknown=503", "refused=503 ask {leader}"}),
+              Kind::Refused);
+    EXPECT_EQ(meaning_of(WT_CAS, "200", "", {"absent=200 ", "ok=200 "}), Kind::Done);
+}
+
+TEST(ClientProtocolTest, PatternsThatOverlapClaimNothing) {
+    EXPECT_EQ(meaning_of(WT_CAS, "200", "true false", {"ok=200 true*", "mismatch=200 *false"}),
+              Kind::NotUnderstood);
+    EXPECT_EQ(meaning_of(WT_WRITE, "200", "done late", {"ok=200 done*", "unknown=200 *late"}),
+              Kind::Unknown);
+    EXPECT_THAT(
+        mistake_of({.command = "s", .client = "http:1", .http = {"ok=200", "mismatch=200 *"}}),
+        HasSubstr("the same answers as --http 'ok=200'"));
+}
+
 // The value that a read returns, after one that has returned the written value "abc1".
 std::string value_in(const std::string& pattern, const std::string& first,
                      const std::string& body) {
@@ -177,7 +215,9 @@ TEST(PrintedStatusTest, IgnoresLateLinesAndThoseAboutOthers) {
     const std::vector<TextPattern> patterns = {
         status_pattern("n{id} became {role} at term {term}").value(),
         status_pattern("term {term}: *vote for {vote}").value()};
-    PrintedStatus status(patterns, 2, 3);
+    PrintedKinds kinds;
+    PrintedStatus status(patterns, 2, 3, kinds);
+    EXPECT_FALSE(status.has_state());
     for (const char* line :
          {"n2 became \x1b[1mLEADER\x1b[0m at term 12", "n2 became candidate at term 12",
           "n2 became follower at term 11", "n3 became leader at term 13",
@@ -192,7 +232,8 @@ TEST(PrintedStatusTest, IgnoresLateLinesAndThoseAboutOthers) {
 TEST(PrintedStatusTest, ALeaderWithoutATermHasThatOfItsCandidacy) {
     const std::vector<TextPattern> patterns = {status_pattern("{role} in {term}").value(),
                                                status_pattern("{role=leader}won").value()};
-    PrintedStatus status(patterns, 1, 3);
+    PrintedKinds kinds;
+    PrintedStatus status(patterns, 1, 3, kinds);
     for (const char* line : {"follower in 3", "won"}) EXPECT_FALSE(status.on_line(line));
     EXPECT_EQ(status.state().role, WT_FOLLOWER);
     for (const char* line : {"candidate in 4", "won"}) EXPECT_FALSE(status.on_line(line));
@@ -202,7 +243,8 @@ TEST(PrintedStatusTest, ALeaderWithoutATermHasThatOfItsCandidacy) {
 
 TEST(PrintedStatusTest, AReportLineMustBeRight) {
     const std::vector<TextPattern> none;
-    PrintedStatus status(none, 1, 3);
+    PrintedKinds kinds;
+    PrintedStatus status(none, 1, 3, kinds);
     EXPECT_FALSE(status.on_line("12:00 wavetank: term=7 role=candidate vote=1 commit=41"));
     EXPECT_EQ(status.state().commit, 41U);
     EXPECT_TRUE(status.is_reported());

@@ -3,10 +3,10 @@ add_executable(every_field every_field.cc)
 target_link_libraries(every_field PRIVATE wavetank_tools_runner GTest::gmock GTest::gtest_main)
 target_compile_definitions(every_field PRIVATE
     CASES="${CMAKE_CURRENT_SOURCE_DIR}/field_cases.txt" LIBRARY="$<TARGET_FILE:habits>"
-    STORE="$<TARGET_FILE:single_store>")
-add_dependencies(every_field single_store habits)
+    STORE="$<TARGET_FILE:single_store>" EXECUTABLE="${PROJECT_BINARY_DIR}/systems/example_server")
+add_dependencies(every_field single_store habits example_server)
 wavetank_compile_as(every_field test)
-foreach(system OwnRaft Library Store)
+foreach(system OwnRaft Library Store Executable)
     add_test(NAME every_field_${system} COMMAND every_field --gtest_filter=EveryField.${system})
 endforeach()
 

@@ -13,6 +13,7 @@
 #include "scenarios/language/parse.h"
 #include "scenarios/language/schema.h"
 #include "sim/setup/needs.h"
+#include "tools/runner/executable/executable_trial.h"
 #include "tools/runner/load_system.h"
 #include "tools/runner/simulation_engine.h"
 
@@ -252,6 +253,17 @@ TEST_F(EveryField, Store) {
     expect_all_to_count({.system = load_system({STORE}).value(),
                          .only_messages = {"Clients", "Mix", "Linearizability"},
                          .except = {"Clients.patient", "Clients.appends_in_a_row_max"}});
+}
+// An executable gets only the options for which its command has a placeholder.
+TEST_F(EveryField, Executable) {
+    for (const char* timeouts : {"{heartbeat_ms} {election_ms}", "30 150"}) {
+        const Executable server{
+            .command = fmt::format("'{}' {{id}} {{peers}} {{dir}} {}", EXECUTABLE, timeouts),
+            .folders = {EXECUTABLE}};
+        expect_all_to_count({.system = load_executable(server, "").value(),
+                             .only_messages = {"Options", "Clients", "Mix"},
+                             .except = {"Clients.patient", "Clients.appends_in_a_row_max"}});
+    }
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include <cstdlib>
+#include <filesystem>
 #include <map>
 #include <set>
 
@@ -105,9 +106,13 @@ class Board : public Application {
 SimulationEngine engine_for(const std::string& system) {
     if (system == "application") return SimulationEngine(make_machine<Board>);
     const bool is_library = system.find('/') != std::string::npos;
-    return SimulationEngine(make_machine<KvMachine>,
-                            is_library ? load_system_file({system}).value() : SystemSetup(),
-                            system != "no_conformance");
+    return SimulationEngine(
+        make_machine<KvMachine>,
+        is_library
+            ? load_system_file({system}, {.folders = {std::filesystem::path(system).parent_path()}})
+                  .value()
+            : SystemSetup(),
+        system != "no_conformance");
 }
 
 // No step waits for a client, so only the checks of every run can notice the wrapper.

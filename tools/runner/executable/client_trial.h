@@ -1,0 +1,33 @@
+// Shows whether the user's description of the clients fits the servers. One client writes, reads
+// back and swaps, in several rounds with new keys. Without faults, each operation has only one
+// right result.
+//
+// A result that is only sometimes wrong comes from a bug, which the runs will show. One that is
+// never right may come from the description, and must not become the server's FAIL.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "sim/hosting/trial.h"
+#include "sim/run/simulation.h"
+
+namespace wavetank {
+
+// So long may the servers need to start and to elect a leader.
+inline constexpr Duration kTimeForFirstAnswer = seconds(40);
+
+struct TriedClients {
+    std::string mistake = {};  // it begins with the option that is wrong; empty: there is none
+    std::vector<std::string> warnings = {};
+    bool is_served = false;  // a write was answered
+    bool cas = false;        // the servers have it
+};
+
+// `facts` are those that `simulation` fills, which has no clients of its own. `on_served` is called
+// once, when a write was answered.
+TriedClients try_clients(const Setup& setup, Simulation& simulation, const ExecutableFacts& facts,
+                         const std::function<void()>& on_served);
+
+}  // namespace wavetank
