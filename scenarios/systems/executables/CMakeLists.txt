@@ -9,7 +9,12 @@ add_custom_target(example_server ALL DEPENDS ${server})
 file(GENERATE OUTPUT ${server}.textproto CONTENT
      "story: \"The example.\" executable { command: \"'${server}' {id} {peers} {dir} {heartbeat_ms} {election_ms}\" read: \"${server}\" }\n")
 
-foreach(part example bugs losses values saved mistakes starts features patterns project)
+foreach(part example bugs losses values saved mistakes starts features patterns project
+        requirements silence waits known)
     add_test(NAME executable_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/executable_test.sh ${part} $<TARGET_FILE:wavetank>)
+endforeach()
+foreach(part swarm conditions saved)
+    add_test(NAME executable_habits_${part}
+             COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/habits_test.py $<TARGET_FILE:wavetank> ${part})
 endforeach()
