@@ -21,6 +21,7 @@ constexpr uint64_t kDiskBlockBytes = SimDisk::kSectorBytes;  // the smallest tha
 // Linux also stores data by itself. Without a bound, a file that is never synced would need more
 // and more memory.
 constexpr uint64_t kUnsyncedBytesMax = 64 << 20;
+constexpr uint64_t kInodeBytes = 1024;
 
 void carry_out_on(FileContent& content, const SimDisk::File::Change& change) {
     change.cut ? content.resize(change.offset) : content.write(change.offset, change.bytes);
@@ -82,9 +83,29 @@ void set_changes(Inode& file, Changes changes) {
     file.unsynced_bytes = 0;
     for (const SimDisk::File::Change& change : file.data.changes)
         file.unsynced_bytes += memory_of(change);
+    file.room.on_change({}, file.data.seen.size(), file.unsynced_bytes);
 }
 
 }  // namespace
+
+void RoomOfInode::count_in(std::shared_ptr<uint64_t> sum) {
+    sum_ = std::move(sum);
+    set_bytes(kInodeBytes);
+}
+
+void RoomOfInode::on_change(const SimDisk::File::Change& change, uint64_t size,
+                            uint64_t unsynced_bytes) {
+    constexpr uint64_t kBlock = FileContent::kBlockBytes;
+    const uint64_t end = round_up(change.offset + change.bytes.size(), kBlock) / kBlock;
+    if (change.cut) blocks_.erase(blocks_.lower_bound(end), blocks_.end());
+    for (uint64_t block = change.offset / kBlock; !change.cut && block < end; ++block)
+        blocks_.insert(block);
+    set_bytes(kInodeBytes + std::max(std::min(size, blocks_.size() * kBlock), unsynced_bytes));
+}
+
+void RoomOfInode::set_bytes(uint64_t bytes) {
+    if (sum_ != nullptr) *sum_ += bytes - std::exchange(bytes_, bytes);
+}
 
 template <class Visit>
 void FileSystem::visit_below(Inode& folder, const Visit& visit) {
@@ -192,6 +213,7 @@ InodeRef FileSystem::make_inode(mode_t mode, bool is_in_memory) {
     inode->number = ++(is_in_memory ? inodes_in_memory_ : inodes_);
     inode->mode = mode;
     inode->data.keeps_order = true;
+    inode->room.count_in(bytes_of_files_);
     inode->is_in_memory = is_in_memory;
     return inode;
 }
@@ -309,8 +331,9 @@ long FileSystem::resize(Inode& file, uint64_t size) {
 void FileSystem::record(Inode& file, SimDisk::File::Change change) {
     file.changed_at = host_.now_for_files();
     carry_out_on(file.data.seen, change);
+    if (!file.is_in_memory) file.unsynced_bytes += memory_of(change);
+    file.room.on_change(change, file.data.seen.size(), file.unsynced_bytes);
     if (file.is_in_memory) return;
-    file.unsynced_bytes += memory_of(change);
     change.number = names_.take_number();
     file.data.changes.push_back(std::move(change));
     if (!pauses_.empty()) {

@@ -40,6 +40,8 @@ class FileSystem {
     // One of its absolute paths; empty if it has none.
     std::string path_of(const Inode& inode) const;
     uint64_t power_cuts() const { return power_cuts_; }
+    // About what its files hold, also those in memory, and those that a power cut may bring back.
+    uint64_t bytes_of_files() const { return *bytes_of_files_; }
 
     // These return a negative errno if the disk fails, and then change nothing. A write to a disk
     // that fills up is short.
@@ -116,6 +118,7 @@ class FileSystem {
     uint64_t power_cuts_ = 0;
     uint64_t inodes_ = 0;
     uint64_t inodes_in_memory_ = 0;
+    const std::shared_ptr<uint64_t> bytes_of_files_ = std::make_shared<uint64_t>();
     InodeRef root_;
     bool has_usual_folders_ = false;
     UnsyncedNames names_;

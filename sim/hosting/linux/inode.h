@@ -5,6 +5,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,26 @@
 #include "sim/hosting/linux/event_files.h"
 
 namespace wavetank {
+
+// The share of one inode in a sum of bytes, while it exists. Holes are not counted.
+class RoomOfInode {
+ public:
+    RoomOfInode() = default;
+    RoomOfInode(const RoomOfInode&) = delete;
+    RoomOfInode& operator=(const RoomOfInode&) = delete;
+    ~RoomOfInode() { set_bytes(0); }
+
+    void count_in(std::shared_ptr<uint64_t> sum);
+    // `size` and `unsynced_bytes` are those after the change.
+    void on_change(const SimDisk::File::Change& change, uint64_t size, uint64_t unsynced_bytes);
+
+ private:
+    void set_bytes(uint64_t bytes);
+
+    std::shared_ptr<uint64_t> sum_;  // null: it is not counted
+    uint64_t bytes_ = 0;
+    std::set<uint64_t> blocks_;  // of FileContent, that were written
+};
 
 struct Inode;
 using InodeRef = std::shared_ptr<Inode>;
@@ -44,6 +65,7 @@ struct Inode : std::enable_shared_from_this<Inode> {
 
     // Of a file.
     SimDisk::File data;
+    RoomOfInode room;
     bool awaits_name = false;     // O_TMPFILE
     uint64_t unsynced_bytes = 0;  // in `data.changes`
     bool is_stale = false;        // it shows bytes that no sync will store

@@ -126,6 +126,8 @@ long SimLinux::carry_out(SystemCall& call) {
         }
         case kRoomForWrite:
             return file_at(call.arguments[0]) == nullptr ? 0 : file_at(call.arguments[0])->room();
+        case kBytesOfFiles:
+            return static_cast<long>(files_.bytes_of_files());
         case SYS_sync:
         case SYS_syncfs:
             call.sync = files_.begin_sync(nullptr);

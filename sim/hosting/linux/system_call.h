@@ -22,6 +22,8 @@ inline constexpr long kCallNotSimulated = -5001;
 inline constexpr long kMirrorOfFile = -10;
 // Returns how many bytes a write to this connection or pipe would take at once; otherwise zero.
 inline constexpr long kRoomForWrite = -11;
+// Returns FileSystem::bytes_of_files.
+inline constexpr long kBytesOfFiles = -12;
 
 // A call that waits is made again with the same object, which has its progress. That object owns
 // nothing meanwhile, so a crash may abandon it.
@@ -94,6 +96,9 @@ class LinuxHost {
 
 // No real process or thread has such an id, so a signal to a simulated one reaches nobody.
 inline constexpr int kIdsOfLinux = 1 << 22;
+
+// When a run begins, since 1970: 2023-11-14T22:13:20Z.
+inline constexpr Duration kUsualDate = seconds(1'700'000'000);
 
 struct LinuxOptions {
     uint32_t server = 0;

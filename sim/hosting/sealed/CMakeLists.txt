@@ -1,10 +1,10 @@
 set(sources other_processors.cc)
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-    set(sources descriptor_table.cc guest_process.cc interface_calls.cc path_calls.cc process_calls.cc
-        processor.cc program_image.cc sealed_process.cc)
+    set(sources descriptor_table.cc guest_process.cc interface_calls.cc output_lines.cc path_calls.cc
+        process_calls.cc processor.cc program_image.cc sealed_process.cc)
 endif()
 wavetank_layer(NAME sim/hosting/sealed
-    SOURCES library_folders.cc real_files.cc ${sources}
+    SOURCES library_folders.cc machine_settings.cc real_files.cc ${sources}
     DEPS core/base core/process sim/hosting/linux
     LIBS fmt::fmt)
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)

@@ -34,6 +34,10 @@ constexpr uint64_t page_above(uint64_t address) {
 inline constexpr int kTurnIn = 0;
 inline constexpr int kTurnOut = 1;
 inline constexpr int kSocketForDescriptors = 2;
+// This byte does not pass the turn. The guest sends it after each such span of CPU time, and the
+// host then looks at its memory. A program can fill its memory without any system call.
+inline constexpr char kByteOfTick = 1;
+inline constexpr int64_t kTickMicros = 10'000;
 
 inline constexpr int kThreadsMax = 1024;
 inline constexpr long kSlotBytes = 64 << 20;

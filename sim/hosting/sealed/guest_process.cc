@@ -6,7 +6,10 @@
 #include <sys/socket.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
+
+#include "core/base/text.h"
 
 namespace wavetank::sealed {
 namespace {
@@ -21,6 +24,18 @@ OwnedDescriptor make_guest_file() {
 
 Error refusal_of(const char* what) {
     return Error{fmt::format("cannot get {} from this machine: {}", what, std::strerror(errno))};
+}
+
+// The pages that it has touched, also if they are swapped out. Those of real files are left out,
+// because the kernel decides how many of them it maps.
+uint64_t own_memory_of(pid_t process) {
+    const std::string status = read_file(fmt::format("/proc/{}/status", process)).value_or("");
+    uint64_t kibibytes = 0;
+    for (const std::string_view name : {"\nRssAnon:", "\nRssShmem:", "\nVmSwap:"}) {
+        if (const std::size_t at = status.find(name); at != status.npos)
+            kibibytes += std::strtoull(&status[at + name.size()], nullptr, 10);
+    }
+    return kibibytes << 10;
 }
 
 void describe(const ProgramImage& image, Channel& channel) {
@@ -80,7 +95,8 @@ Result<std::unique_ptr<GuestProcess>> GuestProcess::start(const ProgramImage& im
     for (const ProgramImage::Segment& each : image.segments) {
         if (each.place.file_bytes > 0) guest->send_descriptor(each.file);
     }
-    if (!guest->await_turn()) return Error{"is killed at its start by this machine"};
+    if (guest->await_turn(UINT64_MAX) != Turn::Passed)
+        return Error{"is killed at its start by this machine"};
     if (channel.state != GuestState::Lives) return Error{channel.deed};
     return guest;
 }
@@ -90,18 +106,20 @@ GuestProcess::~GuestProcess() {
     if (channel_ != nullptr) ::munmap(channel_, kChannelBytes);
 }
 
-bool GuestProcess::take_turn() {
+GuestProcess::Turn GuestProcess::take_turn(uint64_t memory_bytes_max) {
     TurnTaking::prepare_turn();
-    return ::write(turn_out_.number(), "", 1) == 1 && await_turn();
+    return ::write(turn_out_.number(), "", 1) == 1 ? await_turn(memory_bytes_max) : Turn::Gone;
 }
 
-bool GuestProcess::await_turn() {
-    char byte = 0;
-    ssize_t count = 0;
-    do {
-        count = ::read(turn_in_.number(), &byte, 1);
-    } while (count < 0 && errno == EINTR);
-    return count == 1;
+GuestProcess::Turn GuestProcess::await_turn(uint64_t memory_bytes_max) {
+    for (;;) {
+        char byte = 0;
+        const ssize_t count = ::read(turn_in_.number(), &byte, 1);
+        if (count < 0 && errno == EINTR) continue;
+        if (count != 1) return Turn::Gone;
+        if (byte != kByteOfTick) return Turn::Passed;
+        if (own_memory_of(process_->id()) > memory_bytes_max) return Turn::OverMemory;
+    }
 }
 
 // If the guest is gone, the next turn shows that.

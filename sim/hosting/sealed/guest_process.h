@@ -28,12 +28,13 @@ class GuestProcess {
     ~GuestProcess();
 
     Channel& channel() const { return *channel_; }
-    // Lets the guest run until it passes the turn back. False if the process is gone.
-    bool take_turn();
+    // Lets the guest run until it passes the turn back. Only after Passed may it get another one.
+    enum class Turn : uint8_t { Passed, Gone, OverMemory };
+    Turn take_turn(uint64_t memory_bytes_max);
     void send_descriptor(int descriptor);
 
  private:
-    bool await_turn();
+    Turn await_turn(uint64_t memory_bytes_max);
 
     TurnTaking turn_taking_;
     Channel* channel_ = nullptr;

@@ -1,6 +1,13 @@
-// Cuts the standard output and error of a process into lines.
+// Cuts the standard output and error of a process into lines, and keeps the last ones for the
+// report of a crash.
+//
+// Only a line that the process has not survived can be the cause of its end. A dying runtime may
+// print and wait for many events, as Java does. So a process has survived a line if it has later
+// sent something, or if it has lived for another second.
 #pragma once
 
+#include <cstdint>
+#include <deque>
 #include <string>
 #include <string_view>
 
@@ -10,27 +17,35 @@ namespace wavetank::sealed {
 
 class OutputLines {
  public:
-    explicit OutputLines(ProcessHost& host) : host_(host) {}
+    // `sends_by_output`: its standard output has messages, and no log.
+    OutputLines(ProcessHost& host, bool sends_by_output)
+        : host_(host), sends_by_output_(sends_by_output) {}
 
-    void add(std::string_view bytes, bool is_error, Instant at) {
-        std::string& begun = begun_[is_error ? 1 : 0];
-        for (std::size_t end = 0; (end = bytes.find('\n')) != bytes.npos;
-             bytes.remove_prefix(end + 1)) {
-            host_.on_line(begun.append(bytes.substr(0, end)), is_error, at);
-            begun.clear();
-        }
-        begun.append(bytes);
-    }
-    // Reports what lacks its newline.
-    void finish() {
-        for (const bool is_error : {false, true}) {
-            if (!begun_[is_error ? 1 : 0].empty()) add("\n", is_error, host_.now());
-        }
-    }
+    void add(std::string_view bytes, bool is_error, Instant at);
+    // The process has sent something to a peer or a client.
+    void on_send(Instant at);
+    // Reports what lacks its newline, and fills in the lines of `end`.
+    void finish(SealedEnd* end);
+    // The limit that it has passed, as a sentence without its subject; empty if there is none. No
+    // line is reported afterwards.
+    const std::string& excess() const { return excess_; }
 
  private:
+    struct Line {
+        std::string text;  // shortened
+        Instant at;
+    };
+    void on_line(std::string_view line, bool is_error, Instant at);
+    void survive_until(Instant time);
+
     ProcessHost& host_;
+    const bool sends_by_output_;
     std::string begun_[2];
+    std::deque<Line> survived_;
+    std::deque<Line> last_;
+    Instant counted_since_;
+    uint64_t counted_lines_ = 0;
+    std::string excess_;
 };
 
 }  // namespace wavetank::sealed

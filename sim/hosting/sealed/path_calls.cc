@@ -142,6 +142,10 @@ long ProcessCalls::on_real_path(ProcessCall& call, const RealFiles::Found& found
             found.path, name_of_system_call(asked.number), kDiskFolder);
         return kCallNotSimulated;
     }
+    if (found.is_hidden()) {
+        call.deed = fmt::format("reads {}, which {}", found.path, found.words_of_hidden());
+        return kCallNotSimulated;
+    }
     if (found.error != 0)
         return found.error == -ENOENT ? on_missing_file(call, found.path) : found.error;
     switch (asked.number) {

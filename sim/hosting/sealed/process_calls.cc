@@ -65,7 +65,7 @@ long not_simulated_by_name(ProcessCall& call, std::string_view program) {
             is_shell(program)
                 ? "; a start script may use only commands of the shell itself, without "
                   "$(...) or pipes, and must begin its last command with exec"
-                : ", which is not simulated";
+                : "";
         return call.not_simulated(
             fmt::format("starts another process with the system call {}{}", name, advice));
     }
@@ -84,7 +84,7 @@ ProcessCalls::ProcessCalls(ProcessHost& host, RealFiles& files, const ProcessSet
       files_(files),
       linux_call_(host, uint64_t{setup.number} << 32 | UINT32_MAX),
       descriptors_(linux_call_),
-      output_(host),
+      output_(host, setup.has_input),
       working_folder_(setup.working_folder),
       own_folder_in_proc_(fmt::format("/proc/{}/", setup.id)) {
     const auto copy_of = [&](int stream) { return linux_call_(SYS_fcntl, stream, F_DUPFD, 0); };
@@ -118,8 +118,8 @@ long ProcessCalls::look_for(const std::string& simulated_path) const {
     return linux_call_(SYS_faccessat, AT_FDCWD, simulated_path.c_str(), F_OK);
 }
 
-void ProcessCalls::end_process() {
-    output_.finish();
+void ProcessCalls::end_process(SealedEnd* end) {
+    output_.finish(end);
     for (int number = 0; number < descriptors_.end(); ++number) descriptors_.close(number);
     if (input_pipe_ >= 0) linux_call_(SYS_close, input_pipe_);
 }
@@ -153,6 +153,7 @@ void ProcessCalls::follow(const GuestNote& note, const char* bytes) {
         linux_call_(SYS_recvfrom, descriptor->simulated, scratch_.data(), size, MSG_DONTWAIT);
         return;
     }
+    if (file.kind == FileKind::Connection) output_.on_send({note.at});
     // An error can only be a reset that this process has just caused itself. The next call gets
     // one.
     const long count = linux_call_(SYS_sendto, descriptor->simulated, bytes, size, MSG_DONTWAIT);
@@ -362,8 +363,10 @@ long ProcessCalls::on_result(ProcessCall& call, long result) {
         if (linux_call_(SYS_getcwd, scratch_.data(), kPageBytes) > 0)
             working_folder_ = scratch_.substr(0, scratch_.find('\0'));
     }
-    if (writes(asked) && call.file->kind == FileKind::Connection)
+    if (writes(asked) && call.file->kind == FileKind::Connection) {
         call.file->room = linux_call_(kRoomForWrite, (*call.translated)[0]);
+        output_.on_send(call.at);
+    }
     return result;
 }
 

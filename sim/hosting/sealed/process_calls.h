@@ -71,7 +71,11 @@ class ProcessCalls {
     long look_for(const std::string& simulated_path) const;
     // After execve.
     void begin_program(std::string path);
-    void end_process();
+    // Adds the last lines to `end`.
+    void end_process(SealedEnd* end);
+    // See OutputLines::excess.
+    const std::string& excess_of_output() const { return output_.excess(); }
+    uint64_t bytes_of_files() const { return static_cast<uint64_t>(linux_call_(kBytesOfFiles)); }
     // What the process was recently told that Linux lacks. If it fails now, that may be why.
     const std::string& recent_refusal() const { return refused_; }
 

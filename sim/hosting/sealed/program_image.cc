@@ -67,6 +67,7 @@ class ImageLoader {
         const RealFiles::Found found =
             files_.find(path.starts_with('/') ? path : command_.working_folder + "/" + path, true,
                         command_.caller);
+        if (found.is_hidden()) return fail(kCallNotSimulated, found.path, found.words_of_hidden());
         if (found.node == nullptr || found.error != 0) {
             if (RealFiles::is_withheld(found.path))
                 return fail(kCallNotSimulated, found.path, "is outside the readable folders");

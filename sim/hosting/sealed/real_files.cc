@@ -12,9 +12,11 @@
 #include <set>
 #include <span>
 #include <tuple>
+#include <utility>
 
 #include "core/base/bytes_hash.h"
 #include "core/base/hash.h"
+#include "core/base/text.h"
 #include "sim/hosting/linux/system_call.h"
 #include "sim/hosting/sealed/channel.h"
 #include "sim/hosting/sealed/library_folders.h"
@@ -113,11 +115,13 @@ uint64_t hash_of_file(const RealFiles::Node& file) {
 
 }  // namespace
 
-RealFiles::RealFiles(const std::vector<ReadablePath>& named) {
-    for (const auto& [real, seen_as] : named) {
+RealFiles::RealFiles(const std::vector<ReadablePath>& named, OnOpened on_opened)
+    : on_opened_(std::move(on_opened)) {
+    for (const auto& [real, seen_as, is_project] : named) {
         std::error_code missing;
         const std::string exact = std::filesystem::weakly_canonical(real, missing);
         named_.push_back({missing || real.empty() ? real : exact, normal_path(seen_as)});
+        if (is_project) project_ = normal_path(named_.back().real);
     }
     // An inner path comes before the folder that it lies in.
     std::ranges::stable_sort(named_, std::greater(), &ReadablePath::seen_as);
@@ -142,9 +146,28 @@ bool RealFiles::is_withheld(const std::string& path) {
            S_ISREG(status.st_mode);
 }
 
+// `real` has no links before its last name. A folder on the way to a named path is not hidden, but
+// its other entries are.
+bool RealFiles::is_hidden(const std::string& real) const {
+    const auto has_hidden_name = [this](const std::string& path) {
+        return lies_in(path, *project_) && path.find("/.", project_->size()) != path.npos;
+    };
+    if (!project_ || !real.contains("/.")) return false;
+    const std::string path = normal_path(real);
+    return has_hidden_name(path) && std::ranges::none_of(named_, [&](const ReadablePath& each) {
+               return has_hidden_name(each.real) &&
+                      (lies_in(path, each.real) || lies_in(each.real, path));
+           });
+}
+
+std::string RealFiles::Found::words_of_hidden() const {
+    return fmt::format("is hidden in the current directory; allow it with --read {}",
+                       shell_quoted(node->hidden));
+}
+
 // Empty for a path that is left out.
 std::optional<std::string> RealFiles::real_path_of(const std::string& path) const {
-    for (const auto& [real, seen_as] : named_) {
+    for (const auto& [real, seen_as, is_project] : named_) {
         if (lies_in(path, seen_as)) return real.empty() ? "" : real + path.substr(seen_as.size());
     }
     return lies_in_one_of(path, kRuntimePaths) ? std::optional(path) : std::nullopt;
@@ -168,6 +191,10 @@ std::optional<RealFiles::Node> RealFiles::make_node(const std::string& path) con
     if (const std::optional<std::string> real = real_path_of(path)) {
         struct stat status {};
         if (::lstat(real->c_str(), &status) != 0) return node;
+        if (is_hidden(*real)) {
+            node.hidden = normal_path(*real).substr(project_.value_or("").size() + 1);
+            return node;
+        }
         node.real = *real;
         if (S_ISLNK(status.st_mode)) status.st_size = std::ssize(node.text = target_of_link(node));
         if (path == kLibraryCache) {
@@ -266,7 +293,9 @@ RealFiles::Found RealFiles::find(std::string_view path, bool follows_last_link,
 }
 
 OwnedDescriptor RealFiles::open(Node& file) {
-    file.was_opened = true;
+    const auto has_it = [&](const ReadablePath& each) { return lies_in(file.path, each.seen_as); };
+    if (!std::exchange(file.was_opened, true) && on_opened_ && std::ranges::any_of(named_, has_it))
+        on_opened_(file.real);
     if (!file.real.empty()) return OwnedDescriptor(::open(file.real.c_str(), O_RDONLY | O_CLOEXEC));
     OwnedDescriptor memory(::memfd_create("made-up", MFD_CLOEXEC));
     const bool is_written =
@@ -279,9 +308,9 @@ std::vector<std::string> RealFiles::names_in(Node& folder) {
     std::error_code error;
     for (std::filesystem::directory_iterator each(folder.real, error), end; each != end;
          each.increment(error)) {
-        names.insert(each->path().filename());
+        if (!is_hidden(each->path())) names.insert(each->path().filename());
     }
-    for (const auto& [real, seen_as] : named_) {
+    for (const auto& [real, seen_as, is_project] : named_) {
         if (seen_as == folder.path || !lies_in(seen_as, folder.path)) continue;
         const std::string rest = seen_as.substr(folder.path.size() + 1);
         if (real.empty()) names.erase(rest);

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -26,12 +27,18 @@ inline constexpr std::string_view kDiskFolder = "/data";
 struct ReadablePath {
     std::string real;  // empty: `seen_as` lies in another readable folder, and is left out of it
     std::string seen_as;
+    // It is the current directory, which nobody has named. Its hidden files and folders often have
+    // secrets, as .env and .git do. So by whatever path a process reaches one, it is readable only
+    // if another readable path leads into it, or into a hidden folder above it.
+    bool is_project = false;
 };
 
 // All processes of a run share one.
 class RealFiles {
  public:
-    explicit RealFiles(const std::vector<ReadablePath>& named);
+    // `on_opened` may be empty. It gets the real path of each file of `named` at its first opening.
+    using OnOpened = std::function<void(const std::string&)>;
+    explicit RealFiles(const std::vector<ReadablePath>& named, OnOpened on_opened = {});
 
     // A hash of the content of each file or folder that was opened so far, by the path that
     // processes see.
@@ -47,6 +54,7 @@ class RealFiles {
         std::string text = {};    // the target of a link, or the content of a made-up file
         struct stat status = {};  // without a type if there is no such file
         bool was_opened = false;
+        std::string hidden = {};  // if it is withheld as a hidden file: its path in the project
         std::optional<uint64_t> hash_of_names = {};  // of a folder that was listed
 
         bool is(mode_t type) const { return (status.st_mode & S_IFMT) == type; }
@@ -56,6 +64,11 @@ class RealFiles {
         long error = 0;        // negative: there is no such node; `node` is the last one on the way
         std::string path = {};  // without "." and "..", and without the real links on its way
         bool has_met_node = false;
+
+        // The path leads to or through a hidden file that is withheld. `error` is set then.
+        bool is_hidden() const { return node != nullptr && !node->hidden.empty(); }
+        // Requires that. It continues a sentence that ends with the path.
+        std::string words_of_hidden() const;
     };
     // `path` is absolute. `program` is the target of /proc/self/exe.
     Found find(std::string_view path, bool follows_last_link, const std::string& program);
@@ -72,10 +85,13 @@ class RealFiles {
  private:
     std::optional<std::string> real_path_of(const std::string& path) const;
     std::optional<Node> make_node(const std::string& path) const;
+    bool is_hidden(const std::string& real) const;
     Node* library_at(std::string_view asked);
     std::string target_of_link(const Node& link) const;
 
     std::vector<ReadablePath> named_;
+    std::optional<std::string> project_;  // its real path
+    OnOpened on_opened_;
     std::map<std::string, std::optional<Node>> nodes_;
     std::map<std::string, Node> libraries_;  // outside the folders of runtimes
 };

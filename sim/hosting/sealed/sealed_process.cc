@@ -31,7 +31,8 @@ std::optional<std::string> find_program(RealFiles& files, const ProcessSetup& se
         std::string path = folders.substr(0, end) + "/" + name;
         if (!path.starts_with('/')) path.insert(0, setup.working_folder + "/");
         const RealFiles::Found found = files.find(path, true, "");
-        if ((found.node != nullptr && found.error == 0) || RealFiles::is_withheld(found.path))
+        if ((found.node != nullptr && found.error == 0) || found.is_hidden() ||
+            RealFiles::is_withheld(found.path))
             return path;
     }
     return std::nullopt;
@@ -64,6 +65,8 @@ class RunningProcess final : public SealedProcess {
     RunningProcess(ProcessHost& host, RealFiles& files, const ProcessSetup& setup)
         : host_(host), files_(files), setup_(setup), calls_(host, files, setup) {}
 
+    Instant starts_at() const { return starts_at_; }
+
     // Replaces the program. The error is a sentence without its subject.
     std::optional<Error> begin(const ProgramImage& image, Start start, Instant now) {
         start.seed = next_seed();
@@ -81,7 +84,7 @@ class RunningProcess final : public SealedProcess {
 
     bool run() override {
         bool has_run = false;
-        while (!end_) {
+        while (!end_ && host_.now() >= starts_at_) {
             Channel& channel = guest_->channel();
             calls_.pass_input();
             retry_waiting_calls();
@@ -114,7 +117,7 @@ class RunningProcess final : public SealedProcess {
         if (end_) return;
         end_ = std::move(end);
         cancel_all();
-        calls_.end_process();
+        calls_.end_process(&*end_);
         guest_.reset();
     }
 
@@ -126,7 +129,10 @@ class RunningProcess final : public SealedProcess {
 
     void take_turn() {
         const uint64_t program = programs_;
-        if (!guest_->take_turn()) {
+        const GuestProcess::Turn turn = guest_->take_turn(setup_.machine.memory_mib_max << 20);
+        if (turn == GuestProcess::Turn::OverMemory)
+            return finish({EndKind::OverLimit, 0, setup_.machine.words_of_memory_limit()});
+        if (turn == GuestProcess::Turn::Gone) {
             return finish({EndKind::Lost, 0,
                            "loses its real process; this machine may have run out of memory"});
         }
@@ -147,6 +153,10 @@ class RunningProcess final : public SealedProcess {
             if (end_ || programs_ != program) return;  // the channel is gone
             if (note.kind == GuestNote::Kind::Write) at += padded_to_notes(note.value);
         }
+        if (!calls_.excess_of_output().empty())
+            return finish({EndKind::OverLimit, 0, calls_.excess_of_output()});
+        if (calls_.bytes_of_files() > setup_.machine.disk_mib_max << 20)
+            return finish({EndKind::OverLimit, 0, setup_.machine.words_of_disk_limit()});
         if (channel.state != GuestState::Lives) on_end_of_guest(channel);
     }
 
@@ -243,6 +253,7 @@ class RunningProcess final : public SealedProcess {
     ProcessHost& host_;
     RealFiles& files_;
     const ProcessSetup setup_;
+    const Instant starts_at_ = host_.now() + setup_.start_delay;
     ProcessCalls calls_;
     std::unique_ptr<GuestProcess> guest_;
     uint64_t programs_ = 0;       // that have begun
@@ -266,7 +277,8 @@ Result<std::unique_ptr<SealedProcess>> SealedProcess::start(ProcessHost& host, R
     if (const auto* failure = std::get_if<sealed::LoadFailure>(&image))
         return Error{failure->reason};
     auto process = std::make_unique<sealed::RunningProcess>(host, files, setup);
-    if (const auto error = process->begin(std::get<sealed::ProgramImage>(image), {}, host.now()))
+    if (const auto error =
+            process->begin(std::get<sealed::ProgramImage>(image), {}, process->starts_at()))
         process->finish({SealedEnd::Kind::Lost, 0, error->message});
     return std::unique_ptr<SealedProcess>(std::move(process));
 }

@@ -15,6 +15,7 @@
 
 #include "core/base/result.h"
 #include "core/base/time.h"
+#include "sim/hosting/sealed/machine_settings.h"
 #include "sim/hosting/sealed/real_files.h"
 
 namespace wavetank {
@@ -58,15 +59,18 @@ struct ProcessSetup {
     bool has_input = false;  // otherwise its standard input is /dev/null
     // So much real CPU time without any system call is a busy loop.
     Duration busy_limit = seconds(5);
+    MachineSettings machine = {};  // only its limits are used
+    Duration start_delay = {};     // before its first instruction
 };
 
 struct SealedEnd {
     enum class Kind : uint8_t {
         Exit,          // `code` is its status
         Signal,        // `code` is the signal that ended it
-        NotSimulated,  // this and the next two are no fault of the program
+        NotSimulated,  // this and the following ones are no fault of the program
         BusyLoop,
-        Lost,  // the real machine has killed it, or lacks a resource
+        OverLimit,  // of memory, disk or output
+        Lost,       // the real machine has killed it, or lacks a resource
     };
     Kind kind = Kind::Exit;
     int code = 0;
@@ -75,6 +79,9 @@ struct SealedEnd {
     std::string deed = {};
     // If it has failed soon after it was told that Linux lacks a feature: that one, as "io_uring".
     std::string refused = {};
+    // The end of its log, with newlines. Only `last_lines` can tell why it has ended.
+    std::string survived_lines = {};
+    std::string last_lines = {};
 };
 
 class SealedProcess {

@@ -42,7 +42,8 @@ extern char guest_stack[], guest_stack_end[];
 namespace wavetank::sealed {
 namespace {
 
-constexpr int kHandledSignals[] = {SIGSYS, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGVTALRM};
+constexpr int kHandledSignals[] = {SIGSYS, SIGSEGV, SIGBUS,    SIGFPE,
+                                   SIGILL, SIGTRAP, SIGVTALRM, SIGPROF};
 
 volatile bool was_entered = false;  // since the last SIGVTALRM
 
@@ -80,6 +81,10 @@ bool emulate_instruction() {
 }
 
 void on_real_signal(int signal, const siginfo_t* info, const ucontext_t* context) {
+    if (signal == SIGPROF) {
+        system_call(SYS_write, kTurnOut, &kByteOfTick, 1);
+        return;
+    }
     if (signal == SIGVTALRM) {
         if (!was_entered) end_process(GuestState::BusyLoop, 0);
         was_entered = false;
@@ -147,6 +152,9 @@ void handle_real_signals() {
     const itimerval watch{period, period};
     require(system_call(SYS_setitimer, ITIMER_VIRTUAL, &watch),
             "may not use setitimer on this machine");
+    const itimerval ticks{{0, kTickMicros}, {0, kTickMicros}};
+    require(system_call(SYS_setitimer, ITIMER_PROF, &ticks),
+            "may not use setitimer on this machine");
 }
 
 // Each call of the program becomes SIGSYS. The guest itself keeps only the calls in this list, and
@@ -204,6 +212,7 @@ void start_guest() {
     system_call(SYS_close_range, kSocketForDescriptors + 1, UINT32_MAX, 0);
     const rlimit no_core{};
     system_call(SYS_prlimit64, 0, RLIMIT_CORE, &no_core);
+    system_call(SYS_prctl, PR_SET_THP_DISABLE, 1);  // its memory is the same on each machine
     lay_out_memory();
     load_program();
     start_first_thread();
