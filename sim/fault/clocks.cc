@@ -1,8 +1,11 @@
 // Clock faults: jumps, drift, stopped clocks, and repeated jumps back and forth.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/text.h"
 #include "sim/fault/faults.h"
 
 namespace wavetank {
@@ -56,10 +59,27 @@ bool Faults::end_strobe(std::size_t number) {
     return !std::exchange(strobe.over, true);
 }
 
-// All clocks run at normal speed from now on. Their present offset stays.
+// All clocks run at normal speed from now on. Our own core must work with any offsets, so they
+// stay. Another Raft may need the right date, for example for certificates.
 void Faults::end_clock_faults() {
     for (std::size_t number = 0; number < strobes_.size(); ++number) end_strobe(number);
     ongoing_.end_clock_faults();
+    for (const uint32_t position : all()) {
+        Node& node = world_.node(position);
+        const Duration behind = world_.now() - node.clock().local(world_.now());
+        if (behind == Duration() || node.capabilities().shows_core) continue;
+        if (world_.tracing()) {
+            world_.trace({.kind = TraceKind::Fault,
+                          .server = node.id(),
+                          .fault = FaultKind::Clock,
+                          .topic = TraceTopic::Device},
+                         fmt::format("its wall clock is set right: {} {}",
+                                     rounded(std::max(behind, behind * -1)),
+                                     behind > Duration() ? "forward" : "back"));
+        }
+        world_.change_clock(position, behind, nullptr);
+        node.rearm(true);  // for its timers on the wall clock
+    }
 }
 
 }  // namespace wavetank

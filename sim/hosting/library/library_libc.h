@@ -8,6 +8,7 @@
 
 #include "core/base/time.h"
 #include "core/system/wavetank_system.h"
+#include "sim/hosting/linux/system_call.h"
 #include "sim/hosting/loader/adapter_call.h"
 #include "sim/hosting/loader/cycle_counter_trap.h"
 #include "sim/hosting/loader/system_call_trap.h"
@@ -20,8 +21,8 @@ struct LinuxProcess;
 // and never below the second one. In milliseconds, both fit into 31 bits.
 constexpr Duration kLibraryClockStart = seconds(int64_t{24} * 3600);
 constexpr Duration kLibraryClockMin = kLibraryClockStart / 2;
-// The wall clock minus a library's clock. A run begins in November 2023.
-constexpr Duration kLibraryWallAhead = seconds(1'700'000'000) - kLibraryClockStart;
+// The wall clock minus a library's clock.
+constexpr Duration kLibraryWallAhead = kUsualDate - kLibraryClockStart;
 
 // Redirects the calls of a library that was loaded with this handle (dlopen), and of all that it
 // needs. Libraries that this program needs itself stay as they are; but calls of std::chrono and

@@ -129,6 +129,30 @@ LibraryServer::LibraryServer(World& world, Node& node, const Node::Setup& setup,
     host_.heartbeat_interval = setup.options.heartbeat_interval.nanos;
     host_.election_timeout_min = setup.options.election_timeout_min.nanos;
     host_.election_timeout_max = setup.options.election_timeout_max.nanos;
+    clock_ahead_ = clock_ahead_ + head_start(setup).whole_millis;
+    // Only the wall clock can be further behind than `last_clock_`.
+    wall_step_ = std::min(Duration(), Instant{} + setup.clock.offset - last_clock_);
+}
+
+// The servers of a library are created at the same instant, so their clocks differ instead. Those
+// of an executable start later. In Go, each look at the shared clock moves it on.
+StartDelay LibraryServer::head_start(const Node::Setup& setup) const {
+    if (!libraries_.first->is_loaded() || !can_.own_clocks) return {};
+    const uint64_t run_random = world_.chance().draw(ChanceKind::LibraryRandom, 0, 0);
+    return StartDelay::of(setup.options.id.value(), run_random, run_random);
+}
+
+// No event causes such an offset, so a story would not know of it.
+void LibraryServer::tell_wrong_clock() {
+    const Duration ahead = node_.clock().local(world_.now()) - world_.now();
+    const Duration size = std::max(ahead, ahead * -1);
+    if (!world_.tracing() || size < seconds(1)) return;
+    world_.trace(
+        {.kind = TraceKind::Fault,
+         .server = node_.id(),
+         .fault = FaultKind::Clock,
+         .topic = TraceTopic::Device},
+        fmt::format("its clock is {} {}", rounded(size), ahead == size ? "ahead" : "behind"));
 }
 
 LinuxOptions LibraryServer::options_of_linux(const Node::Setup& setup) const {
@@ -136,7 +160,8 @@ LinuxOptions LibraryServer::options_of_linux(const Node::Setup& setup) const {
     const SystemLibrary& later = *libraries_.later;
     return {.server = setup.options.id.value(),
             .seed = world_.chance().draw(ChanceKind::LibraryDisk, setup.position, 0),
-            .wall_ahead = kLibraryWallAhead,
+            .wall_ahead = first.date.value_or(later.date.value_or(kUsualDate)) -
+                          kLibraryClockStart + head_start(setup).rest,
             .heartbeat_interval = setup.options.heartbeat_interval,
             .election_timeout_min = setup.options.election_timeout_min,
             .election_timeout_max = setup.options.election_timeout_max,
@@ -183,6 +208,7 @@ std::optional<Error> LibraryServer::change_disk(const DiskChange& change, Hosted
 
 bool LibraryServer::start(const Recovered&) {
     CHECK(!running());
+    if (start_.library == nullptr) tell_wrong_clock();
     state_.emplace(make_machine_());
     applied_ = loaded_ = LogIndex();
     seen_ = wt_state{};
@@ -406,7 +432,10 @@ void LibraryServer::carry_out(Act& act) {
 int64_t LibraryServer::now() {
     const Instant clock = node_.clock().local(world_.now() + ahead_);
     const Duration steps = node_.clock().steps();
-    if (const Duration step = steps - std::exchange(steps_seen_, steps); step < Duration()) {
+    // A step that sets the clock right is no fault, so the steady clock does not follow it either.
+    const Duration step = steps - std::exchange(steps_seen_, steps);
+    if (step < Duration() ||
+        (step > Duration() && node_.clock().local(world_.now()) == world_.now())) {
         clock_ahead_ = clock_ahead_ - step;
         last_clock_ = last_clock_ + step;
         wall_step_ = wall_step_ + step;

@@ -31,6 +31,7 @@
 #include "sim/hosting/library/library_linux.h"
 #include "sim/hosting/library/library_requests.h"
 #include "sim/hosting/library/library_start.h"
+#include "sim/hosting/library/start_delay.h"
 #include "sim/network/network.h"
 #include "sim/observe/observation.h"
 #include "sim/record/trace.h"
@@ -98,6 +99,8 @@ class LibraryServer final : public HostedServer {
     template <auto Function, class... Arguments>
     static auto without_trap(wt_host* host, Arguments... arguments);
     LinuxOptions options_of_linux(const Node::Setup& setup) const;
+    StartDelay head_start(const Node::Setup& setup) const;
+    void tell_wrong_clock();
 
     using Sync = LibraryDisk::Sync;
     struct SendMessage {
@@ -199,7 +202,7 @@ class LibraryServer final : public HostedServer {
     Instant last_clock_ = Instant{} + (kLibraryClockMin - kLibraryClockStart);  // of the node
     Duration clock_ahead_ = kLibraryClockStart;  // of the node's clock
     Duration steps_seen_;                        // of the node's clock
-    Duration wall_step_;  // the sum of its steps back, which only the wall clock follows
+    Duration wall_step_;  // the sum of its steps that only the wall clock follows
     Instant busy_until_;  // on the library's clock: its calls have taken the time up to here
     wt_state seen_{};
     bool is_witness_ = false;       // as last seen, also before a crash

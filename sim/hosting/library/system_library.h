@@ -4,10 +4,12 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "core/base/result.h"
+#include "core/base/time.h"
 #include "core/system/wavetank_system.h"
 #include "core/system/wavetank_threads.h"
 #include "sim/world/capabilities.h"
@@ -53,6 +55,7 @@ class SystemLibrary {
     bool (*claims_durability)(void* server) = nullptr;
     // See LinuxOptions::real_paths.
     std::vector<std::string> real_paths;
+    std::optional<Duration> date;  // instead of kUsualDate
 
     // The functions for one start of a server. This object must outlive the result. A library with
     // threads gets new globals, and tells the trace of `world` what its threads do.
