@@ -100,10 +100,16 @@ std::string event_in_words(const OneRun& run, uint64_t event) {
     return words_of_event(event, std::move(words));
 }
 
-// False if Wavetank may fail to repeat a correct program: something can get past the seal of an
-// executable, and a runtime that all servers share, as that of Go, keeps its globals between runs.
-bool owes_repetition(const SystemSetup& system) {
-    return !system.is_executable() && system.exports.own_clocks;
+// Begins with a semicolon, or is empty.
+const char* question_about_difference(const Setup& setup) {
+    if (setup.system.is_executable())
+        return "; does the server execute rdrand, or read real files or folders that change?";
+    if (!owes_repetition(setup.system))
+        return "; does the library use addresses, or fill a global cache outside init()?";
+    if (!setup.system.empty())
+        return "; does the library use addresses, memory that it has not set, real threads, or "
+               "files?";
+    return runs_application(setup) ? "; the application is not deterministic" : "";
 }
 
 std::string first_difference(const RunRecord& first, const RunRecord& second) {
@@ -121,17 +127,7 @@ Finding not_the_same(const OneRun& run, const RunRecord& first, const RunRecord&
     finding.message = fmt::format("two runs of seed {} differ: digests {} and {}, {} and {} events",
                                   run.seed, digest_text(first.digest), digest_text(second.digest),
                                   first.events, second.events);
-    if (run.setup.system.is_executable()) {
-        finding.message += "; does the server execute rdrand, or list a real folder that changes?";
-    } else if (!owes_repetition(run.setup.system)) {
-        finding.message +=
-            "; does the library use addresses, or fill a global cache outside init()?";
-    } else if (!run.setup.system.empty()) {
-        finding.message +=
-            "; does the library use addresses, memory that it has not set, real threads, or files?";
-    } else if (runs_application(run.setup)) {
-        finding.message += "; the application is not deterministic";
-    }
+    finding.message += question_about_difference(run.setup);
     if (!event) {
         finding.message += "; no event differs, but what was counted or found does" +
                            first_difference(first, second);
@@ -156,6 +152,10 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
         return add_time_out(run.setup, second.record, "the repetition of the run", second, &record);
     }
     const std::optional<uint64_t> event = first_different_event(digests, again);
+    const bool has_failed = record.verdict() == Verdict::Fail;
+    if (has_failed && run.setup.system.is_executable() &&
+        (event || second.record.verdict() != Verdict::Fail))
+        return doubt_failure(run.setup, second.record, &record);
     std::optional<Finding> finding;
     if (event || encode_record(record) != encode_record(second.record)) {
         finding = not_the_same(run, record, second.record, event);
@@ -163,9 +163,18 @@ void compare_with_second(const OneRun& run, const StopAt& stop, RunRecord& recor
         finding = compare_with_new_process(run, stop.event, digests, *time_of_new_process);
     }
     if (finding && !owes_repetition(run.setup.system)) finding->kind = Finding::Kind::Doubt;
-    if (!finding || (finding->verdict() != Verdict::Fail && record.verdict() == Verdict::Fail))
-        return;
+    if (!finding || (finding->verdict() != Verdict::Fail && has_failed)) return;
     record.findings.insert(record.findings.begin(), *std::move(finding));
+}
+
+// A library may keep globals from run to run, and so repeat its failure only in a new process.
+bool repeats_in_this_process(const OneRun& run, const OneRunOptions& options,
+                             const RunRecord& record) {
+    if (run.setup.system.empty() || run.setup.system.is_executable() ||
+        record.verdict() != Verdict::Fail)
+        return true;
+    const StopAt stop{.event = options.last_event, .describe = {}};
+    return run.engine.run(run.setup, run.seed, {}, stop).record.digest == record.digest;
 }
 
 // For a run that has come to its end, and has not passed.
@@ -181,6 +190,7 @@ void explain_and_write(const OneRun& run, const OneRunOptions& options, MadeRun*
         keep(write_event_digests(options.event_digests_file,
                                  {.seed = run.seed, .digests = made->event_digests}));
     }
+    if (options.tells_story && !repeats_in_this_process(run, options, made->record)) return;
     if (options.tells_story) add_story(run, &made->record);
     if (options.write_page) keep(options.write_page(run, made->record));
 }
@@ -202,8 +212,9 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
     } else if (options.tells_from != UINT64_MAX && listener.progress != nullptr) {
         sink = &teller.emplace(options.tells_from, &listener.progress->events, listener.told);
     }
-    // An application that is not deterministic must be told so: its failure would not repeat.
-    const bool repeats_failure = options.tells_story && runs_application(run.setup);
+    // The story comes from another run, which must be the same.
+    const bool repeats_failure =
+        options.tells_story && (runs_application(run.setup) || run.setup.system.is_executable());
     const bool keeps_digests = options.keeps_event_digests || !options.event_digests_file.empty() ||
                                twice || repeats_failure;
     const StopAt stop{
@@ -233,6 +244,27 @@ MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListe
     }
     if (!options.keeps_event_digests) made.event_digests.clear();
     return made;
+}
+
+bool owes_repetition(const SystemSetup& system) {
+    return !system.is_executable() && system.exports.own_clocks;
+}
+
+void doubt_failure(const Setup& setup, const RunRecord& again, RunRecord* record) {
+    const auto end_of_run = [](const RunRecord& run) {
+        const Finding* finding = main_finding(run);
+        if (finding == nullptr) return fmt::format("it passed, with {} events", run.events);
+        return fmt::format("{} at event {}: {}", finding->oracle, finding->event,
+                           first_line_of(finding->message));
+    };
+    record->findings = {limit_finding(
+        RunEnd::Stopped,
+        fmt::format(
+            "the run has failed, but the same seed does not repeat it{}\nonce:  {}\nagain: {}",
+            question_about_difference(setup), end_of_run(*record), end_of_run(again)))};
+    record->story.clear();
+    record->timeline.reset();
+    record->digest = 0;
 }
 
 void add_story(const OneRun& run, RunRecord* record) {

@@ -39,6 +39,7 @@ struct OneRunOptions {
     bool judges_history_so_far = false;  // see RunOptions; there is no story or repetition then
     // If set, a run that was the same twice is repeated in a new process, within this time.
     std::optional<Duration> time_of_new_process = {};
+    std::optional<uint64_t> marked_event = {};  // see RunProgress
 };
 
 struct MadeRun {
@@ -71,6 +72,14 @@ struct RunListener {
 // repeated, and fails if it differs.
 MadeRun make_run(const OneRun& run, const OneRunOptions& options, const RunListener& listener,
                  bool twice);
+
+// False if Wavetank may fail to repeat a correct program: something can get past the seal of an
+// executable, and a runtime that all servers share, as that of Go, keeps its globals between runs.
+bool owes_repetition(const SystemSetup& system);
+
+// Makes the verdict of a failed run unknown, because the same seed has ended as `again`. Its
+// finding says what was seen. No story or page could be of this very run, so it has no digest.
+void doubt_failure(const Setup& setup, const RunRecord& again, RunRecord* record);
 
 // Tells how the failure of this run came about.
 void add_story(const OneRun& run, RunRecord* record);

@@ -11,9 +11,12 @@
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
+#include "reports/causes.h"
 #include "reports/known_failures.h"
 #include "reports/stored/record_format.h"
+#include "sim/explain/story.h"
 #include "sim/record/check_reasons.h"
+#include "sim/record/oracles.h"
 #include "sim/record/run_end.h"
 #include "tools/runner/contract_check.h"
 #include "tools/runner/workers/process_traces.h"
@@ -149,6 +152,50 @@ bool accept_known_death(const Setup& setup, RunRecord* record) {
     return event > 0 && record->verdict() == Verdict::Pass;
 }
 
+// True if the user's code has failed in a run that is not yet known to repeat. A story shows that
+// it does. A hang would take the whole timeout again. Without `is_wanted`, it is true only for a
+// crash whose cause is not yet told from the lines that it has survived.
+bool needs_confirmation(const Setup& setup, const RunOutcome& outcome, bool is_wanted) {
+    const RunRecord& record = outcome.record;
+    if (record.verdict() != Verdict::Fail || setup.system.real) return false;
+    if (const Finding* death = death_in(record)) {
+        return death->oracle != kHangRule && (!setup.system.empty() || runs_application(setup)) &&
+               (is_wanted || (!outcome.output.empty() && !setup.system.is_executable()));
+    }
+    return is_wanted && !setup.system.empty() && record.story.empty() &&
+           main_finding(record)->oracle != kDeterminismRule;
+}
+
+// The repetition of a crash also shows what the last event has printed. An executable shows that
+// at once.
+OneRunOptions options_of_confirmation(const Setup& setup, const RunRecord& record,
+                                      uint64_t last_event) {
+    OneRunOptions options{.last_event = last_event};
+    const Finding* death = death_in(record);
+    if (death != nullptr && !setup.system.is_executable()) options.marked_event = death->event;
+    return options;
+}
+
+// `again` has had the options above.
+void confirm_by(const Setup& setup, const RunRecord& again, RunRecord* record) {
+    const Finding* limit = limit_in(again);
+    if (limit != nullptr && end_of(*limit) != RunEnd::Stopped) return;  // the machine was too small
+    const Finding* death = death_in(*record);
+    const Finding* death_again = death_in(again);
+    if (death != nullptr && death_again != nullptr) {
+        const bool is_same =
+            death->oracle == death_again->oracle && death->event == death_again->event &&
+            (!setup.system.is_executable() || death->message == death_again->message);
+        if (is_same) record->findings = again.findings;
+        // Code that damages the memory of this process need not crash at the same place.
+        if (is_same || owes_repetition(setup.system)) return;
+    } else if (death == nullptr && again.verdict() == Verdict::Fail &&
+               again.digest == record->digest) {
+        return;
+    }
+    doubt_failure(setup, again, record);
+}
+
 OneRunOptions until_death(const RunRecord& record) {
     return {.last_event = death_in(record)->event, .judges_history_so_far = true};
 }
@@ -217,6 +264,8 @@ std::string Runner::make_in_worker(const OneRun& run, const OneRunOptions& optio
     if (has_libraries()) traces.emplace();
     note_stops_in(&report.progress->stops);
     report.progress->tests_core = run.setup.system.empty() || has_application();
+    report.progress->has_no_server_code = run.setup.system.is_executable();
+    report.progress->marked_event = options.marked_event;
     OneRunOptions all = options;
     if (options_.check_determinism) all.time_of_new_process = options_.timeout;
     MadeRun made = make_run(run, all, listener_of(report), all.time_of_new_process || is_sample);
@@ -281,6 +330,56 @@ std::optional<Error> Runner::run_in_pool(const RunBatch& batch) {
     return std::nullopt;
 }
 
+// No further run begins until the failures so far have been made again, because the caller may want
+// to stop at the first one.
+std::optional<Error> Runner::run_and_confirm(const RunBatch& batch) {
+    const auto started = std::chrono::steady_clock::now();
+    std::vector<RunOutcome> failed;
+    bool has_more = true;
+    RunBatch part = batch;
+    part.next = [&]() -> std::optional<RunTask> {
+        has_more = !failed.empty();
+        return has_more ? std::nullopt : batch.next();
+    };
+    part.done = [&](RunOutcome outcome) {
+        if (outcome.record.verdict() != Verdict::Fail ||
+            !needs_confirmation(batch.job(outcome.task).setup, outcome, batch.confirms_failures))
+            return batch.done(std::move(outcome));
+        failed.push_back(std::move(outcome));
+    };
+    uint32_t next = 0;  // the `file` of a repetition is its place in `failed`
+    const RunBatch repetitions{
+        .next = [&]() -> std::optional<RunTask> {
+            if (next == failed.size()) return std::nullopt;
+            const uint32_t place = next++;
+            return RunTask{place, failed[place].task.seed};
+        },
+        .job =
+            [&](const RunTask& task) {
+                RunJob job = batch.job(failed[task.file].task);
+                job.options = options_of_confirmation(job.setup, failed[task.file].record,
+                                                      job.options.last_event);
+                return job;
+            },
+        .done =
+            [&](const RunOutcome& again) {
+                RunOutcome outcome = failed[again.task.file];
+                confirm_by(batch.job(outcome.task).setup, again.record, &outcome.record);
+                batch.done(std::move(outcome));
+            },
+        .tick = batch.tick,
+        .timeout = batch.timeout};
+    while (std::exchange(has_more, false)) {
+        failed.clear();
+        next = 0;
+        const std::chrono::nanoseconds used = std::chrono::steady_clock::now() - started;
+        if (batch.time_for_all) part.time_for_all = *batch.time_for_all - nanoseconds(used.count());
+        if (auto error = run_in_pool(part); error || failed.empty()) return error;
+        if (auto error = run_in_pool(repetitions)) return error;
+    }
+    return std::nullopt;
+}
+
 // The history of a run dies with its process. If that death is a known failure, the run would pass
 // with a lost write. So it is held back, and made again up to the event before.
 std::optional<Error> Runner::run_all(const RunBatch& batch) {
@@ -301,7 +400,7 @@ std::optional<Error> Runner::run_all(const RunBatch& batch) {
     };
     while (std::exchange(has_more, false)) {
         dead.clear();
-        if (auto error = run_in_pool(part); error || dead.empty()) return error;
+        if (auto error = run_and_confirm(part); error || dead.empty()) return error;
         if (auto error = judge_before_death(batch, dead)) return error;
     }
     return std::nullopt;
@@ -347,9 +446,22 @@ RunOutcome Runner::run(const OneRun& run, const OneRunOptions& options, const Ru
     result.task.seed = run.seed;
     RunOutcome outcome = outcome_of(std::move(result));
     RunRecord& record = outcome.record;
+    if (options.tells_from == UINT64_MAX &&
+        needs_confirmation(run.setup, outcome, options.tells_story)) {
+        const OneRunOptions again = options_of_confirmation(run.setup, record, options.last_event);
+        confirm_by(run.setup, make_again(run, again), &record);
+    }
     if (died(record) && !options.judges_history_so_far && accept_known_death(run.setup, &record))
         add_history_before_death(this->run(run, until_death(record)).record, &record);
     return outcome;
+}
+
+// Without regard to known failures.
+RunRecord Runner::make_again(const OneRun& run, const OneRunOptions& options) {
+    const auto make = [&](const RunTask&, const LiveReport& report) {
+        return make_in_worker(run, options, report);
+    };
+    return outcome_of(in_one_worker(pool_options(), {.run = make})).record;
 }
 
 Session Runner::new_session() const {

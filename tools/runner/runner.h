@@ -60,6 +60,7 @@ struct RunBatch {
     std::optional<Duration> timeout = {};       // a shorter one than the runner's
     std::optional<Duration> time_for_all = {};  // runs that have not ended then have no outcome
     LineSink told = {};                         // see OneRunOptions::tells_from
+    bool confirms_failures = true;  // false: a failure counts although it may not repeat
 };
 
 // What a single run shows while it is made. Each may be empty.
@@ -116,12 +117,14 @@ class Runner {
  private:
     PoolOptions pool_options() const;
     std::optional<Error> run_in_pool(const RunBatch& batch);
+    std::optional<Error> run_and_confirm(const RunBatch& batch);
     using DeadRuns = std::multimap<std::pair<uint32_t, uint64_t>, RunOutcome>;  // by file and seed
     std::optional<Error> judge_before_death(const RunBatch& batch, const DeadRuns& dead);
     PoolOptions options_of_other_work(std::optional<Duration> time) const;
     TaskResult in_one_worker(const PoolOptions& options, const PoolHooks& hooks);
     std::string make_in_worker(const OneRun& run, const OneRunOptions& options,
                                const LiveReport& report) const;
+    RunRecord make_again(const OneRun& run, const OneRunOptions& options);
     RunOutcome outcome_of(TaskResult result) const;
     bool has_libraries() const { return !engine().system().empty() || !libraries_.empty(); }
 

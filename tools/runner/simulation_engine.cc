@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <variant>
 
 #include "core/base/text.h"
@@ -14,6 +15,7 @@
 #include "scenarios/language/print.h"
 #include "sim/explain/story.h"
 #include "sim/fault/targets.h"
+#include "sim/hosting/last_event_mark.h"
 #include "sim/setup/needs.h"
 #include "sim/setup/systems.h"
 #include "sim/setup/timed_store.h"
@@ -102,6 +104,16 @@ bool run_in_time(Simulation& simulation, uint64_t last, const RunProgress& progr
         if (progress.stop.load(std::memory_order_relaxed)) return false;
     }
     return true;
+}
+
+// The same, for a run that has crashed after its marked event.
+bool run_with_mark(Simulation& simulation, uint64_t last, const RunProgress& progress,
+                   uint64_t marked) {
+    if (!run_in_time(simulation, marked == 0 ? last : std::min(marked, last), progress))
+        return false;
+    std::fflush(stdout);
+    std::fwrite(kLastEventMark.data(), 1, kLastEventMark.size(), stderr);
+    return run_in_time(simulation, last, progress);
 }
 
 }  // namespace
@@ -194,7 +206,9 @@ StoppedRun SimulationEngine::run(const Setup& setup, uint64_t seed, const RunOpt
     } else if (stop.progress == nullptr) {
         simulation.run_until(stop.event);
     } else {
-        out.out_of_time = !run_in_time(simulation, stop.event, *stop.progress);
+        const std::optional<uint64_t> marked = stop.progress->marked_event;
+        out.out_of_time = marked ? !run_with_mark(simulation, stop.event, *stop.progress, *marked)
+                                 : !run_in_time(simulation, stop.event, *stop.progress);
         stop.progress->events_made = simulation.events();
         stop.progress->stage = out.out_of_time ? RunStage::Reports : RunStage::Checks;
     }

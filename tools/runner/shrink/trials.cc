@@ -139,7 +139,8 @@ void Trials::make_runs(const std::vector<Setup>& setups, const std::vector<RunTa
                              },
                          .tick = [&] { limits_.show(figures()); },
                          .timeout = timeout(),
-                         .time_for_all = time_left()});
+                         .time_for_all = time_left(),
+                         .confirms_failures = false});
     cannot_run_ = error.has_value();
 }
 

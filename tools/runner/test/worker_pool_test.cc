@@ -255,6 +255,19 @@ TEST(WorkerPool, TheWordsOfALibraryDoNotBlameTheSimulator) {
     EXPECT_EQ(finding.oracle, kCrashRule);
 }
 
+TEST(WorkerPool, AWorkerWithoutServerCodeCrashesByItsOwnDefect) {
+    const std::function<void()> defects[] = {[] { throw std::out_of_range("no such entry"); },
+                                             [] { std::raise(SIGILL); }, [] { std::_Exit(1); }};
+    for (const std::function<void()>& defect : defects) {
+        const Finding finding = end_of({}, [&](RunProgress& run) {
+            run.has_no_server_code = true;
+            defect();
+        });
+        EXPECT_EQ(finding.verdict(), Verdict::Unknown);
+        EXPECT_THAT(finding.message, HasSubstr("a defect of Wavetank"));
+    }
+}
+
 TEST(WorkerPool, WhatWasToldBeforeACrashIsKept) {
     const TaskResult ended =
         run_in_one_worker({}, {.run = [](const RunTask&, const LiveReport& report) -> std::string {

@@ -7,8 +7,10 @@
 #include <algorithm>
 #include <cctype>
 #include <csignal>
+#include <cstring>
 #include <initializer_list>
 #include <optional>
+#include <sstream>
 #include <string_view>
 
 #include "core/base/demangle.h"
@@ -47,14 +49,41 @@ std::string_view line_of_assertion(std::string_view output) {
     return rest.size() > 1 ? rest[1] : line;
 }
 
-// The line of an assertion; otherwise the last line.
-std::string_view most_useful_line(std::string_view output) {
-    std::string_view line = line_of_assertion(output);
-    if (!line.empty()) return line;
+// Such as "TypeError: x is null". Node.js and Java print its stack below that line, and Python
+// prints it last. Java prints the first cause last. Empty if there is none.
+std::string_view line_of_uncaught_error(std::string_view output) {
+    constexpr std::string_view kCause = "Caused by: ";
+    const std::vector<std::string_view> lines = lines_of(output);
+    for (std::size_t i = lines.size(); i-- > 0;) {
+        const std::string_view line =
+            lines[i].substr(lines[i].starts_with(kCause) ? kCause.size() : 0);
+        const std::string_view name = line.substr(0, line.find_first_of(": "));
+        if (!name.ends_with("Error") && !name.ends_with("Exception")) continue;
+        if (i + 1 == lines.size() || lines[i + 1].starts_with("    at ") ||
+            lines[i + 1].starts_with("\tat "))
+            return line;
+    }
+    return {};
+}
+
+// A line of a log may look like an assertion, so a panic comes first.
+std::string_view line_of_reason(std::string_view output) {
+    const std::string_view panic = from_panic(output);
+    return line_of_assertion(panic.empty() ? output : panic);
+}
+
+// The report line of an executable says only what state it is in.
+std::string_view last_line_of(std::string_view output) {
+    std::string_view line;
     for (const std::string_view each : lines_of(output)) {
-        if (!each.empty()) line = each;
+        if (!each.empty() && !each.starts_with("wavetank: term=")) line = each;
     }
     return line;
+}
+
+// Only what a process has not survived can be the cause of its end.
+std::string_view last_output_of(const ProcessEnd& end) {
+    return end.last_output ? *end.last_output : end.output;
 }
 
 // Line numbers, ids and addresses differ between runs and builds with the same defect.
@@ -109,19 +138,25 @@ std::string first_own_frame(std::string_view output) {
 // An assertion names its own place, and aborts. Before another signal, a like line is only a log.
 bool is_named_by_place(const ProcessEnd& end) {
     return !end.place.empty() &&
-           (WTERMSIG(end.status) != SIGABRT || line_of_assertion(end.output).empty());
+           (WTERMSIG(end.status) != SIGABRT || line_of_assertion(last_output_of(end)).empty());
 }
 
-// The signal or exit status, and the assertion. A process that gives up by itself prints its reason
-// last. Before another signal, the last line is only its log.
+// A process that gives up by itself prints its reason last. Before another signal, the last line is
+// only its log.
+bool has_given_up(int status) {
+    return !WIFSIGNALED(status) || WTERMSIG(status) == SIGABRT;
+}
+
+// The signal or exit status, and the assertion.
 std::string site_of_crash(const ProcessEnd& end) {
-    const bool by_signal = WIFSIGNALED(end.status);
-    const bool gave_up = !by_signal || WTERMSIG(end.status) == SIGABRT;
-    const std::string_view line =
-        gave_up ? most_useful_line(end.output) : line_of_assertion(end.output);
-    const std::string how = by_signal ? fmt::format("signal {}", WTERMSIG(end.status))
-                                      : fmt::format("exit {}", WEXITSTATUS(end.status));
-    const std::string frame = first_own_frame(end.output);
+    const std::string_view output = last_output_of(end);
+    const bool gave_up = has_given_up(end.status);
+    std::string_view line = line_of_assertion(output);
+    if (line.empty() && gave_up) line = last_line_of(output);
+    const std::string how = WIFSIGNALED(end.status)
+                                ? fmt::format("signal {}", WTERMSIG(end.status))
+                                : fmt::format("exit {}", WEXITSTATUS(end.status));
+    const std::string frame = first_own_frame(output);
     if (is_named_by_place(end)) {
         return fmt::format("{} {} {}", how, end.place, gave_up ? without_numbers(line) : "");
     }
@@ -129,22 +164,38 @@ std::string site_of_crash(const ProcessEnd& end) {
                         : how + " " + without_numbers(line) + frame.substr(0, frame.find(" at "));
 }
 
+// "SIGSEGV" or "exit status 1".
+std::string name_of_status(int status) {
+    if (!WIFSIGNALED(status)) return fmt::format("exit status {}", WEXITSTATUS(status));
+    const char* const name = ::sigabbrev_np(WTERMSIG(status));
+    return name != nullptr ? fmt::format("SIG{}", name)
+                           : fmt::format("signal {}", WTERMSIG(status));
+}
+
+// The reason of a crash, or else its signal. A last line may be either a reason or a log.
+std::string headline_of_crash(const ProcessEnd& end) {
+    const std::string_view output = last_output_of(end);
+    std::string_view line = line_of_reason(output);
+    if (line.empty() && has_given_up(end.status)) line = line_of_uncaught_error(output);
+    if (!line.empty()) return std::string(line);
+    if (has_given_up(end.status)) line = last_line_of(output);
+    const std::string how = name_of_status(end.status);
+    if (!line.empty()) return fmt::format("{} ({})", line, how);
+    return end.place.empty() ? how : how + " in " + demangled(end.place);
+}
+
+// A known failure may name the first two lines of the message, so the output comes after them.
+// Requires a `headline` if there is output.
 Finding failure_of(const ProcessEnd& end, std::string_view oracle, std::string site,
-                   const std::string& message) {
+                   const std::string& message, const std::string& headline = "") {
     Finding finding{.oracle = std::string(oracle),
                     .message = message,
                     .event = end.stage == RunStage::Events ? end.events : 0,
                     .site = std::move(site)};
     if (end.output.empty()) return finding;
-    const std::string_view line = most_useful_line(end.output);
-    const std::string frame = first_own_frame(end.output);
-    // A line of a log may look like an assertion. It stays, because a known failure may name it.
-    const std::string_view panic = line_of_assertion(from_panic(end.output));
-    const std::string headline = panic.empty() || panic == line
-                                     ? std::string(line)
-                                     : fmt::format("{} (earlier: {})", panic, line);
+    const std::string frame = first_own_frame(last_output_of(end));
     finding.message = fmt::format("{}\n{}{}", headline, frame.empty() ? "" : frame + "\n", message);
-    const bool is_all = end.output.size() <= line.size() + 1;
+    const bool is_all = headline.starts_with(end.output.substr(0, end.output.size() - 1));
     if (!is_all) finding.message += "; its output:\n" + end.output;
     return finding;
 }
@@ -165,32 +216,34 @@ std::optional<Finding> finding_of_adapter(const ProcessEnd& end) {
     return std::nullopt;
 }
 
-// Such as "TypeError: x is null". Node.js prints its stack below that line, and Python prints it
-// last. Empty if there is none.
-std::string_view line_of_uncaught_error(std::string_view output) {
-    const std::vector<std::string_view> lines = lines_of(output);
-    for (std::size_t i = lines.size(); i-- > 0;) {
-        const std::string_view name = lines[i].substr(0, lines[i].find_first_of(": "));
-        if (!name.ends_with("Error") && !name.ends_with("Exception")) continue;
-        if (i + 1 == lines.size() || lines[i + 1].starts_with("    at ")) return lines[i];
-    }
-    return {};
-}
-
 // The server of an executable has ended (sim/hosting/exec). Its last lines are followed by
-// "broken rule: crash", and by what it has done.
+// "broken rule: crash", its wait status, and what it has done.
 std::optional<Finding> finding_of_executable(ProcessEnd end) {
     const std::string head = fmt::format("broken rule: {}\n", kCrashRule);
     const std::size_t at = end.output.rfind(head);
     if (at == std::string::npos || !WIFEXITED(end.status)) return std::nullopt;
-    const std::string deed = end.output.substr(at + head.size());
+    std::istringstream words(end.output.substr(at + head.size()));
+    std::string deed;
+    if (!std::getline(words >> end.status >> std::ws, deed)) return std::nullopt;
     end.output.erase(at);
-    const std::string_view assertion = line_of_assertion(end.output);
-    const std::string_view error = assertion.empty() ? line_of_uncaught_error(end.output) : "";
-    const std::string site = without_numbers(fmt::format("{}{}{}", deed, assertion, error));
-    Finding finding = failure_of(end, kCrashRule, site, deed.substr(0, deed.find('\n')));
-    if (!error.empty()) finding.message.replace(0, finding.message.find('\n'), error);
-    return finding;
+    if (end.last_output) end.last_output = end.last_output->substr(0, end.last_output->rfind(head));
+    const std::string_view assertion = line_of_assertion(last_output_of(end));
+    const std::string_view error =
+        assertion.empty() ? line_of_uncaught_error(last_output_of(end)) : "";
+    const std::string site = without_numbers(fmt::format("{}\n{}{}", deed, assertion, error));
+    return failure_of(end, kCrashRule, site, deed, headline_of_crash(end));
+}
+
+// Nothing if the worker has ended for a limit, or for the crash of a server.
+std::optional<std::string> own_defect_of(const ProcessEnd& end) {
+    using Kind = ProcessEnd::Kind;
+    if (!end.own_defect.empty()) return fmt::format("its assertion {} has failed", end.own_defect);
+    if (!end.has_no_server_code) return std::nullopt;
+    if (end.kind == Kind::Stuck) return "one of its events has not ended";
+    if (end.kind == Kind::InvalidResult) return "its worker has sent an invalid result";
+    const bool has_told = end.output.contains(kStops) || finding_of_executable(end);
+    if (end.kind != Kind::Crashed || (WIFEXITED(end.status) && has_told)) return std::nullopt;
+    return fmt::format("its worker has crashed with \"{}\"", headline_of_crash(end));
 }
 
 // For example " after event 5512".
@@ -212,16 +265,19 @@ Finding plain_finding_of(const ProcessEnd& end) {
             if (const std::optional<Finding> told = finding_of_executable(end)) return *told;
             return failure_of(end, kCrashRule, site_of_crash(end),
                               "the worker process ended before its result: " + status +
-                                  (is_named_by_place(end) ? " in " + demangled(end.place) : ""));
+                                  (is_named_by_place(end) ? " in " + demangled(end.place) : ""),
+                              headline_of_crash(end));
         case Kind::InvalidResult:
             return failure_of(
                 end, kCrashRule, "invalid result",
-                "the worker process sent a result that cannot be read, and was killed");
+                "the worker process sent a result that cannot be read, and was killed",
+                "invalid result");
         case Kind::Stuck:
             return failure_of(end, kHangRule, "",
                               fmt::format("no result after {} of real time, and one event does not "
                                           "end; the worker process was killed",
-                                          timeout));
+                                          timeout),
+                              "one event does not end");
         case Kind::TimedOut:
             return limit_finding(RunEnd::Timeout,
                                  fmt::format("the {} of real time were over{}; give a "
@@ -264,15 +320,16 @@ std::string without_reasons_of_adapter(std::string output) {
 }
 
 Finding finding_of(const ProcessEnd& end) {
-    if (!end.own_defect.empty()) {
+    if (const std::optional<std::string> defect = own_defect_of(end)) {
         return limit_finding(
             RunEnd::Stopped,
-            fmt::format("a defect of Wavetank, not of the system under test: its assertion {} "
-                        "has failed{}; please report it with the command that repeats this run",
-                        end.own_defect, how_far(end)));
+            fmt::format("a defect of Wavetank, not of the system under test: {}{}; please report "
+                        "it with the command that repeats this run",
+                        *defect, how_far(end)));
     }
     ProcessEnd plain = end;
     plain.output = without_reasons_of_adapter(end.output);
+    plain.last_output = end.last_output.transform(without_reasons_of_adapter);
     Finding finding = plain_finding_of(plain);
     if (finding.verdict() != Verdict::Fail) return finding;
     for (const std::string_view line : lines_of(end.output)) {

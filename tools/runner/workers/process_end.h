@@ -1,9 +1,11 @@
 // How a worker ended without a result, and what that means for its run. A crash and a hang are
 // failures of the system under test. A limit of time or memory is not, nor is a failed CHECK of the
-// simulator: then the verdict is unknown.
+// simulator, nor any end of a worker whose servers are other processes: then the verdict is
+// unknown.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -27,13 +29,16 @@ struct ProcessEnd {
     Kind kind = Kind::Crashed;
     int status = 0;  // of waitpid(2)
     RunStage stage = RunStage::Other;
-    uint64_t events = 0;          // that it had finished
-    bool computed = false;        // Stuck: it used the CPU, and did not sleep
-    Duration timeout = {};        // that it had
-    int signal = 0;               // Abandoned: that the parent got; or zero
-    std::string output = {};      // what it printed; Abandoned: why no worker could start
-    std::string place = {};       // Crashed: see RunProgress::place_of_crash
-    std::string own_defect = {};  // see RunProgress::own_defect
+    uint64_t events = 0;              // that it had finished
+    bool computed = false;            // Stuck: it used the CPU, and did not sleep
+    Duration timeout = {};            // that it had
+    int signal = 0;                   // Abandoned: that the parent got; or zero
+    std::string output = {};          // what it printed; Abandoned: why no worker could start
+    std::string place = {};           // Crashed: see RunProgress::place_of_crash
+    std::string own_defect = {};      // see RunProgress::own_defect
+    bool has_no_server_code = false;  // see RunProgress
+    // What it printed in its last event; nothing if it has not marked that (kLastEventMark).
+    std::optional<std::string> last_output = {};
 };
 
 // What a worker returns.

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <optional>
 
 #include "sim/hosting/host_process.h"
 
@@ -30,6 +31,10 @@ struct RunProgress {
     char place_of_crash[128] = {};  // such as "store (offset 0x4f)"; ends with a zero
     // False if the system under test is not our server, so that the core only helps to simulate.
     std::atomic<bool> tests_core = true;
+    // True if all servers are other processes, so that only Wavetank can crash or hang in this one.
+    std::atomic<bool> has_no_server_code = false;
+    // If set, the worker prints kLastEventMark after this event. Zero means after the last one.
+    std::optional<uint64_t> marked_event;
     char own_defect[256] = {};  // the CHECK of Wavetank itself that has failed; ends with a zero
 };
 

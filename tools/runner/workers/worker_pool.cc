@@ -18,6 +18,7 @@
 #include "core/base/bytes.h"
 #include "core/base/check.h"
 #include "core/process/signal_guard.h"
+#include "sim/hosting/last_event_mark.h"
 #include "tools/runner/workers/event_watch.h"
 
 namespace wavetank {
@@ -72,8 +73,9 @@ struct Worker {
     std::string received;         // an incomplete result
     std::vector<std::string> notes;
     CapturedOutput output;
-    Clock::time_point looked;  // the last look at its progress
-    uint64_t events = 0;       // what was seen then
+    std::optional<CapturedOutput> last_output;  // since kLastEventMark
+    Clock::time_point looked;                   // the last look at its progress
+    uint64_t events = 0;                        // what was seen then
     EventWatch watch;
     uint64_t runs = 0;  // that it has finished
     bool used_up = false;
@@ -204,6 +206,7 @@ void Pool::assign(Worker& worker, const RunTask& task) {
     worker.task = task;
     worker.started = Clock::now();
     worker.output.clear();
+    worker.last_output.reset();
     worker.notes.clear();
     worker.looked = worker.started;
     worker.watch.advanced();
@@ -304,6 +307,14 @@ void Pool::read_output(Worker& worker) {
     if (read_available(worker.process.output_pipe, output) == PipeState::Ended) {
         ::close(std::exchange(worker.process.output_pipe, -1));
     }
+    // A pipe does not divide such a short write.
+    const std::size_t mark = output.find(kLastEventMark);
+    if (mark != output.npos) {
+        output.erase(mark, kLastEventMark.size());
+        worker.last_output.emplace().append(std::string_view(output).substr(mark));
+    } else if (worker.last_output) {
+        worker.last_output->append(output);
+    }
     worker.output.append(output);
     if (hooks_.printed && !output.empty()) hooks_.printed(output);
 }
@@ -341,7 +352,8 @@ void Pool::reap(Worker& worker, EndKind kind) {
                    .computed = worker.watch.computes(),
                    .timeout = options_.timeout,
                    .place = progress.place_of_crash,
-                   .own_defect = progress.own_defect};
+                   .own_defect = progress.own_defect,
+                   .has_no_server_code = progress.has_no_server_code};
     const bool out_of_memory = progress.out_of_memory;
     worker.has_died_without_fork = progress.stops.has_skipped_fork;
     // The captured output is complete when the other end of the pipe is closed. Only a process
@@ -362,6 +374,7 @@ void Pool::reap(Worker& worker, EndKind kind) {
     end.status = end_worker(worker.process);
     if (!worker.task) return;
     end.output = worker.output.text();
+    if (worker.last_output) end.last_output = worker.last_output->text();
     if (kind == EndKind::Crashed && was_killed_from_outside(end.status)) end.kind = EndKind::Killed;
     if (kind == EndKind::Crashed && out_of_memory) end.kind = EndKind::OutOfMemory;
     finish(worker, std::move(end));
