@@ -6,6 +6,7 @@
 #include "sim/hosting/exec/executable_plan.h"
 #include "sim/hosting/exec/executable_system.h"
 #include "sim/hosting/library/system_library.h"
+#include "sim/hosting/linux/system_call.h"
 #include "sim/hosting/loader/elf_file.h"
 #include "sim/hosting/sealed/sealed_process.h"
 
@@ -38,6 +39,19 @@ Result<LibraryExports> exports_of(const Executable& executable) {
 std::vector<std::string> shell_words_of(const std::string& command) {
     Result<std::vector<std::string>> words = split_command(command);
     return words.ok() ? std::move(words.value()) : std::vector<std::string>();
+}
+
+int64_t usual_date() {
+    return kUsualDate.nanos / seconds(1).nanos;
+}
+
+bool sets_date(const std::string& command) {
+    return date_of_command(command).has_value();
+}
+
+std::optional<std::string> with_date(const std::string& command, int64_t date) {
+    return word_of_date(date).transform(
+        [&](const std::string& word) { return word + " " + command; });
 }
 
 MachineForExecutables try_machine() {

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -24,6 +25,12 @@ Result<LibraryExports> exports_of_library(const std::string& path);
 Result<LibraryExports> exports_of(const Executable& executable);
 // The words of a command, with the quotes and backslashes of a POSIX shell; none if it is wrong.
 std::vector<std::string> shell_words_of(const std::string& command);
+
+// Dates are seconds since 1970. A run begins at the usual one, unless its command sets another.
+int64_t usual_date();
+bool sets_date(const std::string& command);
+// The command with the word that sets this date. Nothing if no run can have it.
+std::optional<std::string> with_date(const std::string& command, int64_t date);
 
 struct MachineForExecutables {
     std::optional<Error> missing;  // what keeps them from running here
@@ -52,6 +59,9 @@ struct ExecutableFacts {
     std::map<uint32_t, wt_state> states = {};  // the last of each server
     std::string last_lines = {};               // of server 1, when the run ended
     RealInputs inputs = {};
+    // Set by the caller; may be empty. It gets the real path of each file of the user that is
+    // opened.
+    std::function<void(const std::string&)> on_opened = {};
 };
 
 }  // namespace wavetank

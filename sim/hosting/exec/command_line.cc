@@ -183,6 +183,9 @@ Result<CommandLine> command_line_of(std::string_view command, const wt_host& hos
             line.words.push_back(with_project_folder(word));
             continue;
         }
+        const Result<bool> is_of_machine = line.machine.read(word);
+        if (!is_of_machine.ok()) return is_of_machine.error();
+        if (is_of_machine.value()) continue;
         const std::string name = word.substr(0, word.find('=') + 1);
         if (name == kFileSystemSetting) {
             if (word != name + "ext4")
@@ -199,6 +202,13 @@ Result<CommandLine> command_line_of(std::string_view command, const wt_host& hos
     if (!program.starts_with('/') && program.find('/') != program.npos)
         program = fmt::format("{}/{}", kProjectFolder, program);
     return line;
+}
+
+std::optional<Duration> date_of_command(std::string_view command) {
+    wt_host first{};
+    first.id = first.servers = 1;
+    const Result<CommandLine> line = command_line_of(command, first);
+    return line.ok() ? line.value().machine.date : std::nullopt;
 }
 
 }  // namespace wavetank

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/base/result.h"
 #include "core/system/wavetank_system.h"
+#include "sim/hosting/sealed/machine_settings.h"
 
 namespace wavetank {
 
@@ -26,8 +28,11 @@ struct CommandLine {
     std::vector<std::string> words;        // not empty
     std::vector<std::string> environment;  // NAME=value
     bool relies_on_ext4 = false;           // it begins with WAVETANK_FILE_SYSTEM=ext4
+    MachineSettings machine = {};
 };
 // Other leading words NAME=value go to the environment, and ./ becomes the project's folder.
 Result<CommandLine> command_line_of(std::string_view command, const wt_host& host);
+// Nothing if it sets none, or has a mistake.
+std::optional<Duration> date_of_command(std::string_view command);
 
 }  // namespace wavetank

@@ -31,7 +31,9 @@ Result<std::unique_ptr<ClientProtocol>> protocol_named(std::string_view name,
 Result<std::vector<ReadablePath>> readable_paths(const std::vector<std::string>& folders) {
     namespace fs = std::filesystem;
     std::error_code error;
-    std::vector<ReadablePath> paths = {{fs::current_path(error), std::string(kProjectFolder)}};
+    std::vector<ReadablePath> paths = {{.real = fs::current_path(error),
+                                        .seen_as = std::string(kProjectFolder),
+                                        .is_project = true}};
     if (error) return Error{"--exec: the current directory does not exist"};
     for (const std::string& folder : folders) {
         const std::string real = fs::canonical(folder, error);
@@ -79,6 +81,8 @@ Result<ExecutablePlan> plan_of(const Executable& executable) {
     if (const auto line = command_line_of(plan.client_command, first);
         !line.ok() && !plan.client_command.empty())
         return Error{"--client-exec: " + line.error().message};
+    if (date_of_command(plan.client_command))
+        return Error{"--client-exec: the date belongs at the beginning of the server's command"};
     for (const std::string& text : executable.status) {
         Result<TextPattern> pattern = status_pattern(text);
         if (!pattern.ok())

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -13,6 +14,8 @@
 #include "sim/hosting/exec/client_connections.h"
 #include "sim/hosting/exec/command_line.h"
 #include "sim/hosting/exec/run_exit.h"
+#include "sim/hosting/last_event_mark.h"
+#include "sim/hosting/library/start_delay.h"
 #include "sim/record/oracles.h"
 
 namespace wavetank {
@@ -192,7 +195,9 @@ void ExecutableServer::on_end(const Program& program) {
                         program.last_lines());
     }
     if (&program == &client_) exit_as_unknown(words, program.last_lines());
-    exit_as_failure(kCrashRule, words, program.last_lines());
+    const int status = end.kind == SealedEnd::Kind::Exit ? W_EXITCODE(end.code, 0) : end.code;
+    exit_as_failure(kCrashRule, fmt::format("{} {}", status, words),
+                    end.survived_lines + std::string(kLastEventMark) + end.last_lines);
 }
 
 // --- Program ---
@@ -245,15 +250,18 @@ void ExecutableServer::Program::start(const std::string& command) {
     // Maelstrom starts its nodes in the current directory, and they must flush their output.
     const bool is_maelstrom = !owner_.run_.plan.protocol;
     if (!is_maelstrom) line.environment.emplace_back("PYTHONUNBUFFERED=1");
+    const uint64_t seed = wt_random(owner_.host_);
     auto started = SealedProcess::start(
         *this, owner_.run_.files,
         {.words = line.words,
          .environment = line.environment,
          .working_folder = std::string(is_maelstrom ? kProjectFolder : kDiskFolder),
-         .seed = wt_random(owner_.host_),
+         .seed = seed,
          .number = number,
          .id = static_cast<int>(number) * kIdsOfProcess,
-         .has_input = is_maelstrom});
+         .has_input = is_maelstrom,
+         .machine = line.machine,
+         .start_delay = StartDelay::of(owner_.host_->id, owner_.host_->run_random, seed).sum()});
     if (!started.ok())
         exit_as_unknown(fmt::format("{} does not start: {}", name(), started.error().message));
     process = std::move(started.value());

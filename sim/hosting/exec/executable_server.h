@@ -27,7 +27,7 @@ struct ExecutableRun {
     ExecutableFacts* wanted_facts;  // may be null
     ExecutableFacts own_facts = {};
     ExecutableFacts& facts = wanted_facts != nullptr ? *wanted_facts : own_facts;
-    RealFiles files{plan.readable};
+    RealFiles files{plan.readable, facts.on_opened};
     uint32_t last_to_answer = 0;  // a server
     bool has_reports = false;     // some server has printed a report line
     MaelstromCluster maelstrom = {};

@@ -86,6 +86,7 @@ ExecutableSystem::ExecutableSystem(const Source& source)
         const bool is_new = library == &later_ && !source.upgrade.empty();
         const std::string& command = is_new ? source.upgrade : source.executable.command;
         set_functions(source.exports, relies_on_ext4(command), library);
+        library->date = date_of_command(command);
         for (const ReadablePath& path : run_->plan.readable)
             library->real_paths.push_back(path.seen_as);
         library->create = [run = run_.get(), command](wt_host* host) {
