@@ -12,6 +12,7 @@
 #include "sim/hosting/trial.h"
 #include "sim/observe/observation.h"
 #include "sim/run/simulation.h"
+#include "tools/runner/executable/trial_date.h"
 #include "tools/runner/workers/isolated.h"
 #include "worker.pb.h"
 
@@ -52,8 +53,11 @@ Setup setup_of_trial(const SystemSetup& system) {
 }
 
 // Sends one note, at the first answer.
-ExecutableFacts run(const SystemSetup& system, Observer* observer, const LiveReport& report) {
-    ExecutableFacts facts;
+ExecutableFacts run(const SystemSetup& system, Observer* observer, TrialDate& date,
+                    const LiveReport& report) {
+    ExecutableFacts facts{
+        .on_opened = [&](const std::string& path) { date.on_opened(path, report); }};
+    report.progress->has_no_server_code = true;
     {
         Simulation simulation(
             setup_of_trial(system), 1,
@@ -150,7 +154,8 @@ void learn_from_answers(const ExecutableFacts& facts, bool has_cas,
     }
 }
 
-worker::TriedExecutable try_here(const SystemSetup& system, const LiveReport& report) {
+worker::TriedExecutable try_here(const SystemSetup& system, TrialDate& date,
+                                 const LiveReport& report) {
     worker::TriedExecutable tried;
     const MachineForExecutables machine = try_machine();
     if (machine.missing) {
@@ -163,7 +168,7 @@ worker::TriedExecutable try_here(const SystemSetup& system, const LiveReport& re
             "it, as std::random_device does, do not repeat");
     }
     SyncWatch watch;
-    const ExecutableFacts facts = run(system, &watch, report);
+    const ExecutableFacts facts = run(system, &watch, date, report);
     std::size_t leaders = 0;
     uint64_t lowest = UINT64_MAX;
     uint64_t highest = 0;
@@ -213,18 +218,20 @@ Error error_of_early_end(const ProcessEnd& end, bool is_maelstrom) {
         "write /app, as in /app/main.py or PYTHONPATH=/app. Allow other folders with --read."};
 }
 
-Result<SystemSetup> try_in_worker(const Executable& executable, Duration timeout) {
+Result<SystemSetup> try_in_worker(TrialDate date, Duration timeout) {
+    const Executable executable = date.executable();
     const Result<LibraryExports> exports = exports_of(executable);
     if (!exports.ok()) return exports.error();
     SystemSetup system{.exports = exports.value(), .executable = executable};
     const auto run = [&](const RunTask&, const LiveReport& report) {
-        return try_here(system, report).SerializeAsString();
+        return try_here(system, date, report).SerializeAsString();
     };
     const TaskResult made =
         run_in_one_worker({.timeout = timeout, .waits_for_slow_runs = true}, {.run = run});
     const auto result = message_in<worker::TriedExecutable>(made.result);
     if (const auto* end = std::get_if<ProcessEnd>(&result)) {
         if (end->signal != 0) std::raise(end->signal);
+        if (date.moves_by(made.notes)) return try_in_worker(std::move(date), timeout);
         // A server that has served and then crashes has a bug, which its runs will show.
         if (!made.notes.empty() && finding_of(*end).verdict() == Verdict::Fail) return system;
         return error_of_early_end(*end, executable.client.starts_with(kMaelstromClient));
@@ -244,13 +251,14 @@ Result<SystemSetup> try_in_worker(const Executable& executable, Duration timeout
 
 // Maelstrom names its nodes from n0, but its documentation from n1, and there are nodes that need
 // either.
-Result<SystemSetup> try_with_any_names(Executable executable, Duration timeout) {
-    if (executable.client != kMaelstromClient) return try_in_worker(executable, timeout);
+Result<SystemSetup> try_with_any_names(Executable executable, Duration timeout, bool keeps_date) {
+    if (executable.client != kMaelstromClient)
+        return try_in_worker({executable, keeps_date}, timeout);
     executable.client += ":n0";
-    Result<SystemSetup> from_zero = try_in_worker(executable, timeout);
+    Result<SystemSetup> from_zero = try_in_worker({executable, keeps_date}, timeout);
     if (from_zero.ok() && !from_zero.value().inputs.files.empty()) return from_zero;
     executable.client.back() = '1';
-    Result<SystemSetup> from_one = try_in_worker(executable, timeout);
+    Result<SystemSetup> from_one = try_in_worker({executable, keeps_date}, timeout);
     return from_one.ok() && !from_one.value().inputs.files.empty() ? from_one : from_zero;
 }
 
@@ -258,16 +266,18 @@ Result<SystemSetup> try_with_any_names(Executable executable, Duration timeout) 
 }  // namespace executable_trial
 
 Result<SystemSetup> load_executable(const Executable& executable, const std::string& upgrade,
-                                    Duration timeout) {
+                                    Duration timeout, bool keeps_date) {
     if (!upgrade.empty() && !has_disk(executable))
         return Error{"--upgrade: the node has no {dir}, from which the new version could start"};
-    Result<SystemSetup> system = executable_trial::try_with_any_names(executable, timeout);
+    Result<SystemSetup> system =
+        executable_trial::try_with_any_names(executable, timeout, keeps_date);
     if (!system.ok() || upgrade.empty()) return system;
     Executable later = system.value().executable;
     later.command = upgrade;
-    const Result<SystemSetup> upgraded = executable_trial::try_in_worker(later, timeout);
+    const Result<SystemSetup> upgraded = executable_trial::try_in_worker(
+        {later, keeps_date && !sets_date(executable.command)}, timeout);
     if (!upgraded.ok()) return Error{"with the command of --upgrade, " + upgraded.error().message};
-    system.value().upgrade = upgrade;
+    system.value().upgrade = upgraded.value().executable.command;
     system.value().exports = system.value().exports & upgraded.value().exports;
     system.value().inputs.files += upgraded.value().inputs.files;
     return system;

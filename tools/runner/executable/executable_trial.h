@@ -10,7 +10,8 @@ namespace wavetank {
 
 // `upgrade` is the command of --upgrade, or empty. The error begins with the option that is wrong.
 // What does not prevent runs gets a warning on stderr. `timeout` is for each trial.
+// Unless `keeps_date` is set, the commands of the result may begin with a date (trial_date.h).
 Result<SystemSetup> load_executable(const Executable& executable, const std::string& upgrade,
-                                    Duration timeout = kRunTimeout);
+                                    Duration timeout = kRunTimeout, bool keeps_date = false);
 
 }  // namespace wavetank

@@ -23,6 +23,13 @@ bool is_inside(const std::filesystem::path& path, const std::filesystem::path& f
     return !missing && std::ranges::mismatch(outer, inner).in1 == outer.end();
 }
 
+// True if it is or lies in a hidden file or folder of the current directory.
+bool is_hidden_here(const std::filesystem::path& path) {
+    std::error_code missing;
+    return ("/" + std::filesystem::relative(path, missing).string()).contains("/.") &&
+           !std::filesystem::equivalent(path, ".", missing);
+}
+
 }  // namespace
 
 Result<SystemSetup> load_saved_executable(const ScenarioOrigin& origin,
@@ -40,17 +47,25 @@ Result<SystemSetup> load_saved_executable(const ScenarioOrigin& origin,
     Executable executable = origin.executable;
     std::string missing;
     for (const std::string& folder : executable.folders) {
-        if (!is_inside(folder, ".") && !is_allowed(folder))
+        const bool is_hidden = is_inside(folder, ".") && is_hidden_here(folder);
+        const auto names_it = [&](const std::string& each) {
+            return is_inside(each, ".") && is_hidden_here(each) && is_inside(folder, each);
+        };
+        if (is_hidden ? std::ranges::none_of(allowed, names_it)
+                      : !is_inside(folder, ".") && !is_allowed(folder))
             missing += " --read " + shell_quoted(folder);
     }
     if (!missing.empty())
-        return Error{"has a command that reads files outside this folder; allow that with" +
-                     missing};
+        return Error{
+            "has a command that reads hidden files, or files outside this folder; allow that with" +
+            missing};
     for (const std::string& folder : allowed) {
         if (std::ranges::count(executable.folders, folder) == 0)
             executable.folders.push_back(folder);
     }
-    Result<SystemSetup> system = load_executable(executable, origin.upgrade);
+    // A saved failure has its date in its command, unless that is the usual one.
+    const bool is_saved = !origin.directory.empty();
+    Result<SystemSetup> system = load_executable(executable, origin.upgrade, kRunTimeout, is_saved);
     if (system.ok()) return system;
     std::error_code none;
     const bool has_moved =
