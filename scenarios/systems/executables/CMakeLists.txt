@@ -13,3 +13,7 @@ foreach(part example bugs losses values saved mistakes starts features patterns 
     add_test(NAME executable_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/executable_test.sh ${part} $<TARGET_FILE:wavetank>)
 endforeach()
+foreach(part limits hidden clocks dates repeats crashes)
+    add_test(NAME executable_world_${part}
+             COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/world_test.sh ${part} $<TARGET_FILE:wavetank>)
+endforeach()
