@@ -18,3 +18,7 @@ foreach(part swarm conditions saved)
     add_test(NAME executable_habits_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/habits_test.py $<TARGET_FILE:wavetank> ${part})
 endforeach()
+foreach(part limits hidden clocks dates repeats crashes)
+    add_test(NAME executable_world_${part}
+             COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/world_test.sh ${part} $<TARGET_FILE:wavetank>)
+endforeach()

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/base/result.h"
+#include "core/base/time.h"
 #include "core/system/wavetank_system.h"
 #include "core/system/wavetank_threads.h"
 #include "sim/world/capabilities.h"
@@ -70,6 +71,7 @@ class SystemLibrary {
     OutputFacts (*output_facts)(void* server) = nullptr;
     // See LinuxOptions::real_paths.
     std::vector<std::string> real_paths;
+    std::optional<Duration> date;  // instead of kUsualDate
 
     // The functions for one start of a server. This object must outlive the result. A library with
     // threads gets new globals, and tells the trace of `world` what its threads do.

@@ -5,13 +5,14 @@
 #include <algorithm>
 #include <cctype>
 #include <csignal>
-#include <cstdio>
+#include <iostream>
 
 #include "core/base/text.h"
 #include "sim/hosting/trial.h"
 #include "sim/observe/observation.h"
 #include "sim/run/simulation.h"
 #include "tools/runner/executable/client_trial.h"
+#include "tools/runner/executable/trial_date.h"
 #include "tools/runner/workers/isolated.h"
 #include "worker.pb.h"
 
@@ -47,9 +48,11 @@ struct Observed {
 };
 
 // Sends one note, at the first answer.
-Observed observe(const SystemSetup& system, const LiveReport& report) {
+Observed observe(const SystemSetup& system, TrialDate& date, const LiveReport& report) {
     const Setup setup = setup_of_trial(system);
     Observed seen{.servers = setup.servers};
+    seen.facts.on_opened = [&](const std::string& path) { date.on_opened(path, report); };
+    report.progress->has_no_server_code = true;
     SyncWatch watch;
     {
         Simulation simulation(
@@ -129,7 +132,8 @@ std::string learn_from_lines(const Executable& executable, const ExecutableFacts
     return "";
 }
 
-worker::TriedExecutable try_here(const SystemSetup& system, const LiveReport& report) {
+worker::TriedExecutable try_here(const SystemSetup& system, TrialDate& date,
+                                 const LiveReport& report) {
     worker::TriedExecutable tried;
     const MachineForExecutables machine = try_machine();
     if (machine.missing) {
@@ -141,7 +145,7 @@ worker::TriedExecutable try_here(const SystemSetup& system, const LiveReport& re
             "this processor cannot hide its instruction rdrand, so the runs of a server that uses "
             "it, as std::random_device does, do not repeat");
     }
-    const Observed seen = observe(system, report);
+    const Observed seen = observe(system, date, report);
     const ExecutableFacts& facts = seen.facts;
     ExecutableTraits traits = system.traits.value();
     for (const auto field : ExecutableTraits::kFields) traits.*field |= facts.printed.*field;
@@ -186,18 +190,20 @@ Error error_of_early_end(const ProcessEnd& end, bool is_maelstrom) {
         "write /app, as in /app/main.py or PYTHONPATH=/app. Allow other folders with --read."};
 }
 
-Result<SystemSetup> try_in_worker(const Executable& executable, Duration timeout) {
+Result<SystemSetup> try_in_worker(TrialDate date, Duration timeout) {
+    const Executable executable = date.executable();
     const Result<ExecutableTraits> named = traits_of(executable);
     if (!named.ok()) return named.error();
     SystemSetup system{.executable = executable, .traits = named.value()};
     const auto run = [&](const RunTask&, const LiveReport& report) {
-        return try_here(system, report).SerializeAsString();
+        return try_here(system, date, report).SerializeAsString();
     };
     const TaskResult made =
         run_in_one_worker({.timeout = timeout, .waits_for_slow_runs = true}, {.run = run});
     const auto result = message_in<worker::TriedExecutable>(made.result);
     if (const auto* end = std::get_if<ProcessEnd>(&result)) {
         if (end->signal != 0) std::raise(end->signal);
+        if (date.moves_by(made.notes)) return try_in_worker(std::move(date), timeout);
         // A server that has served and then crashes has a bug, which its runs will show.
         if (!made.notes.empty() && finding_of(*end).verdict() == Verdict::Fail) return system;
         return error_of_early_end(*end, executable.client.starts_with(kMaelstromClient));
@@ -205,7 +211,7 @@ Result<SystemSetup> try_in_worker(const Executable& executable, Duration timeout
     const auto& tried = std::get<worker::TriedExecutable>(result);
     if (!tried.error().empty()) return Error{printable(tried.error())};
     for (const std::string& warning : tried.warnings())
-        fmt::print(stderr, "warning: {}\n", printable(warning));
+        std::cerr << "warning: " << printable(warning) << "\n";
     ExecutableTraits traits;
     int place = 0;
     for (const auto field : ExecutableTraits::kFields) traits.*field = tried.traits(place++);
@@ -216,13 +222,14 @@ Result<SystemSetup> try_in_worker(const Executable& executable, Duration timeout
 
 // Maelstrom names its nodes from n0, but its documentation from n1, and there are nodes that need
 // either.
-Result<SystemSetup> try_with_any_names(Executable executable, Duration timeout) {
-    if (executable.client != kMaelstromClient) return try_in_worker(executable, timeout);
+Result<SystemSetup> try_with_any_names(Executable executable, Duration timeout, bool keeps_date) {
+    if (executable.client != kMaelstromClient)
+        return try_in_worker({executable, keeps_date}, timeout);
     executable.client += ":n0";
-    Result<SystemSetup> from_zero = try_in_worker(executable, timeout);
+    Result<SystemSetup> from_zero = try_in_worker({executable, keeps_date}, timeout);
     if (from_zero.ok() && !from_zero.value().inputs.files.empty()) return from_zero;
     executable.client.back() = '1';
-    Result<SystemSetup> from_one = try_in_worker(executable, timeout);
+    Result<SystemSetup> from_one = try_in_worker({executable, keeps_date}, timeout);
     return from_one.ok() && !from_one.value().inputs.files.empty() ? from_one : from_zero;
 }
 
@@ -230,16 +237,18 @@ Result<SystemSetup> try_with_any_names(Executable executable, Duration timeout) 
 }  // namespace executable_trial
 
 Result<SystemSetup> load_executable(const Executable& executable, const std::string& upgrade,
-                                    Duration timeout) {
+                                    Duration timeout, bool keeps_date) {
     if (!upgrade.empty() && !has_disk(executable))
         return Error{"--upgrade: the node has no {dir}, from which the new version could start"};
-    Result<SystemSetup> system = executable_trial::try_with_any_names(executable, timeout);
+    Result<SystemSetup> system =
+        executable_trial::try_with_any_names(executable, timeout, keeps_date);
     if (!system.ok() || upgrade.empty()) return system;
     Executable later = system.value().executable;
     later.command = upgrade;
-    const Result<SystemSetup> upgraded = executable_trial::try_in_worker(later, timeout);
+    const Result<SystemSetup> upgraded = executable_trial::try_in_worker(
+        {later, keeps_date && !sets_date(executable.command)}, timeout);
     if (!upgraded.ok()) return Error{"with the command of --upgrade, " + upgraded.error().message};
-    system.value().upgrade = upgrade;
+    system.value().upgrade = upgraded.value().executable.command;
     const ExecutableTraits before = system.value().traits.value();
     const ExecutableTraits after = upgraded.value().traits.value();
     if (before.cas && !after.cas) {

@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
+#include <iostream>
 
 #include "core/base/text.h"
 #include "tools/runner/executable/executable_trial.h"
@@ -21,6 +21,14 @@ bool is_inside(const std::filesystem::path& path, const std::filesystem::path& f
     if (missing) return false;
     const std::filesystem::path inner = std::filesystem::canonical(path, missing);
     return !missing && std::ranges::mismatch(outer, inner).in1 == outer.end();
+}
+
+// True if it is or lies in a hidden file or folder of the current directory.
+bool is_hidden_here(const std::filesystem::path& path) {
+    std::error_code missing;
+    return is_inside(path, ".") &&
+           ("/" + std::filesystem::relative(path, missing).string()).contains("/.") &&
+           !std::filesystem::equivalent(path, ".", missing);
 }
 
 std::string_view protocol_of(const Executable& executable) {
@@ -50,14 +58,20 @@ Result<std::vector<std::string>> allowed_folders(const Executable& saved, const 
     std::vector<std::string> folders;
     std::string missing;
     for (const std::string& folder : saved.folders) {
-        if (is_inside(folder, ".") || is_allowed(folder)) {
+        const auto names_it = [&](const std::string& each) {
+            return is_hidden_here(each) && is_inside(folder, each);
+        };
+        if (is_hidden_here(folder) ? std::ranges::any_of(given.folders, names_it)
+                                   : is_inside(folder, ".") || is_allowed(folder)) {
             folders.push_back(folder);
         } else {
             missing += " --read " + shell_quoted(folder);
         }
     }
     if (missing.empty() || !given.command.empty()) return folders;
-    return Error{"has a command that reads files outside this folder; allow that with" + missing};
+    return Error{
+        "has a command that reads hidden files, or files outside this folder; allow that with" +
+        missing};
 }
 
 }  // namespace
@@ -89,8 +103,10 @@ Result<SystemSetup> load_saved_executable(const ScenarioOrigin& origin, const Sy
                                           Duration timeout) {
     const Result<SystemSetup> untried = with_options(origin, given);
     if (!untried.ok()) return untried;
+    // A saved failure has its date in its command, unless that is the usual one.
+    const bool keeps_date = !origin.directory.empty() && !given.is_executable();
     Result<SystemSetup> system =
-        load_executable(untried.value().executable, untried.value().upgrade, timeout);
+        load_executable(untried.value().executable, untried.value().upgrade, timeout, keeps_date);
     if (system.ok()) return system;
     std::error_code none;
     const bool has_moved = !given.is_executable() && !origin.directory.empty() &&
@@ -108,10 +124,10 @@ void warn_of_other_inputs(const ScenarioOrigin& origin, const SystemSetup& syste
         const std::string& then = origin.inputs.*input;
         const std::string& now = system.inputs.*input;
         if (then.empty() || now.empty() || then == now) return;
-        fmt::print(stderr,
-                   "warning: {} are not those with which '{}' was saved, so its seed may "
-                   "give another run\n",
-                   what, printable(file));
+        std::cerr << fmt::format(
+            "warning: {} are not those with which '{}' was saved, so its seed may "
+            "give another run\n",
+            what, printable(file));
     };
     warn_if_other(&RealInputs::files, "the real files that the servers read");
     warn_if_other(&RealInputs::processor, "the features of this processor");

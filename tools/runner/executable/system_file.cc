@@ -1,7 +1,5 @@
 #include "tools/runner/executable/system_file.h"
 
-#include <elf.h>
-
 #include "core/base/text.h"
 #include "scenarios/language/parse.h"
 #include "tools/runner/executable/saved_executable.h"
@@ -9,8 +7,10 @@
 namespace wavetank {
 
 Result<Executable> executable_in(const std::string& system_file) {
-    const std::string text = read_file(system_file).value_or("");
-    if (text.starts_with(ELFMAG) || !text.contains("executable")) return Executable();
+    // This read has a limit, and refuses a binary file. `check` decides in the same way.
+    const Result<std::string> read = read_scenario_file(system_file);
+    if (!read.ok() || !read.value().contains("executable")) return Executable();
+    const std::string& text = read.value();
     if (const Result<Setup> setup = parse_scenario(text, system_file); !setup.ok())
         return Error{"--system: " + setup.error().message};
     return origin_of(text).executable;

@@ -21,6 +21,22 @@ void allow_files_of(const std::string& command, std::vector<std::string>* folder
     }
 }
 
+// Who types a program such as ./.venv/bin/python has named its hidden folder.
+void allow_folder_of_program(const std::string& command, std::vector<std::string>* folders) {
+    const std::vector<std::string> words = shell_words_of(command);
+    const auto word =
+        std::ranges::find_if(words, [](const auto& each) { return !each.contains('='); });
+    std::error_code missing;
+    if (word == words.end() || word->starts_with('/') ||
+        !std::filesystem::is_regular_file(*word, missing))
+        return;
+    const std::string path = std::filesystem::path(*word).lexically_normal();
+    const std::size_t hidden = ("/" + path).find("/.");
+    if (hidden == path.npos || path.starts_with("../")) return;
+    const std::string folder = path.substr(0, path.find('/', hidden));
+    if (std::ranges::count(*folders, folder) == 0) folders->push_back(folder);
+}
+
 }  // namespace
 
 Result<Executable> read_executable(const Arguments& given) {
@@ -33,8 +49,10 @@ Result<Executable> read_executable(const Arguments& given) {
     if (option::kExec.in(given) && executable.command.empty())
         return Error{"--exec: it names no program"};
     const std::string upgrade = option::kExec.in(given) ? option::kUpgrade.text(given) : "";
-    for (const std::string& command : {executable.command, executable.client_command, upgrade})
+    for (const std::string& command : {executable.command, executable.client_command, upgrade}) {
         allow_files_of(command, &executable.folders);
+        allow_folder_of_program(command, &executable.folders);
+    }
     return executable;
 }
 
