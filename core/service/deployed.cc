@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/client/ask_status.h"
+#include "core/process/standard_streams.h"
 #include "core/service/joining/announced.h"
 #include "core/service/no_leader.h"
 #include "core/service/talk.h"
@@ -104,6 +105,7 @@ void talk_to(const Deployed& deployed, Patience patience,
 
 std::optional<Error> talk_to(const std::string& cluster_file,
                              const std::function<void(ClientSession&)>& talk) {
+    if (auto error = fill_closed_streams()) return error;
     const Result<Deployed> deployed = load_deployed(cluster_file);
     if (!deployed.ok()) return deployed.error();
     talk_to(deployed.value(), {}, talk);

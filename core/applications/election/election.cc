@@ -12,6 +12,7 @@
 #include "core/backup/claim.h"
 #include "core/process/durable_file.h"
 #include "core/process/private_files.h"
+#include "core/process/standard_streams.h"
 #include "core/quorum/configuration.h"
 #include "core/storage/store_start.h"
 #include "core/tcp/sockets/listener.h"
@@ -97,6 +98,7 @@ struct Election::Member {
 };
 
 Result<std::unique_ptr<Election>> Election::start(const Setup& setup) {
+    if (auto error = fill_closed_streams()) return *error;
     const Result<std::map<ServerId, Address>> members = read_members(setup);
     if (!members.ok()) return members.error();
     const Result<Options> options = read_options(setup);

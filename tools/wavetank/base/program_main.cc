@@ -1,7 +1,6 @@
 // Connects the commands with the process: its words, streams and terminal.
 #include "tools/wavetank/base/program_main.h"
 
-#include <fcntl.h>
 #include <malloc.h>
 #include <unistd.h>
 
@@ -14,6 +13,7 @@
 
 #include "core/base/failed_check.h"
 #include "core/base/text.h"
+#include "core/process/standard_streams.h"
 #include "tools/wavetank/base/dispatch.h"
 
 namespace wavetank {
@@ -26,16 +26,6 @@ void keep_freed_memory() {
     ::mallopt(M_MMAP_THRESHOLD, 4 << 20);
     ::mallopt(M_TRIM_THRESHOLD, 32 << 20);
 #endif
-}
-
-// Otherwise the next file or pipe gets the number of a closed stream, and then all that is printed.
-// Input and output stay unusable, so that nothing is taken for read or for shown.
-bool fill_closed_streams() {
-    for (const int stream : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-        const int mode = stream == STDOUT_FILENO ? O_RDONLY : O_WRONLY;
-        if (::fcntl(stream, F_GETFD) < 0 && ::open("/dev/null", mode) != stream) return false;
-    }
-    return true;
 }
 
 // Unlike a `catch`, this also covers other threads and fibers.
@@ -70,7 +60,7 @@ void exit_at_own_defect(int count, char** words) {
 }  // namespace
 
 int program_main(int count, char** words, ProgramParts parts) {
-    if (!fill_closed_streams()) return kExitNotWritten;
+    if (fill_closed_streams().has_value()) return kExitNotWritten;
     std::signal(SIGXFSZ, SIG_IGN);  // a file at its size limit is an error of that write
     exit_when_memory_ends();
     exit_at_own_defect(count, words);
