@@ -15,6 +15,7 @@
 #include <fstream>
 
 #include "core/base/hash.h"
+#include "core/base/streams/inert_output.h"
 
 namespace wavetank {
 namespace {
@@ -92,6 +93,28 @@ int replace(const std::string& file, const Content& content) {
     return reason;
 }
 
+bool is_stream_of(const FileDestination& place, int descriptor) {
+    std::error_code other;
+    return place.is_stream &&
+           fs::equivalent(place.path, fmt::format("/proc/self/fd/{}", descriptor), other);
+}
+
+std::optional<std::string> write_as(OutputFormat format, const std::string& path,
+                                    const Content& content) {
+    if (auto problem = check_writable(path)) return problem;
+    const Result<FileDestination> found = follow_links(path);
+    if (!found.ok()) return found.error().message;
+    const FileDestination& place = found.value();
+    const bool is_log = is_stream_of(place, STDOUT_FILENO) || is_stream_of(place, STDERR_FILENO);
+    const auto filtered = [&](std::ostream& out) {
+        const InertOutput filter(out);
+        content(InertOutput::as(is_log ? format : OutputFormat::Raw, out));
+    };
+    const int reason = is_appended_to(place) ? write_in_place(place.path, filtered, std::ios::app)
+                                             : replace(place.path, content);
+    return reason == 0 ? std::nullopt : std::optional(cannot_write(path, reason));
+}
+
 }  // namespace
 
 // One by one, so that a link to a missing file also leads somewhere.
@@ -117,10 +140,7 @@ Result<FileDestination> follow_links(const std::string& path) {
 // Opening /dev/stdout gives a second position in its file. So both must append.
 bool is_appended_to(const FileDestination& place) {
     for (const int own : {STDOUT_FILENO, STDERR_FILENO}) {
-        std::error_code other;
-        if (place.is_stream &&
-            fs::equivalent(place.path, fmt::format("/proc/self/fd/{}", own), other))
-            ::fcntl(own, F_SETFL, ::fcntl(own, F_GETFL) | O_APPEND);
+        if (is_stream_of(place, own)) ::fcntl(own, F_SETFL, ::fcntl(own, F_GETFL) | O_APPEND);
     }
     return place.is_stream;
 }
@@ -141,17 +161,13 @@ std::optional<std::string> check_writable(const std::string& path) {
 }
 
 std::optional<std::string> write_whole(const std::string& path, const Content& content) {
-    if (auto problem = check_writable(path)) return problem;
-    const Result<FileDestination> place = follow_links(path);
-    if (!place.ok()) return place.error().message;
-    const std::string& file = place.value().path;
-    const int reason = is_appended_to(place.value()) ? write_in_place(file, content, std::ios::app)
-                                                     : replace(file, content);
-    return reason == 0 ? std::nullopt : std::optional(cannot_write(path, reason));
+    return write_as(OutputFormat::Text, path, content);
 }
 
 std::optional<std::string> write_whole(const std::string& path, std::string_view content) {
-    return write_whole(path, [&](std::ostream& out) { out << content; });
+    const bool is_binary = content.contains('\0');
+    return write_as(is_binary ? OutputFormat::Raw : OutputFormat::Text, path,
+                    [&](std::ostream& out) { out << content; });
 }
 
 std::optional<std::string> make_folder(const std::string& path) {

@@ -12,6 +12,7 @@
 #include <csignal>
 #include <cstring>
 #include <ctime>
+#include <iostream>
 #include <thread>
 
 #include "core/base/text.h"
@@ -144,11 +145,19 @@ Result<ProgramResult> run_to_end(ProgramCall call) {
     const OwnedDescriptor reading(ends[0]);
     setup.output = ends[1];
     if (call.with_errors) setup.errors = ends[1];
+    // Its errors go through std::cerr, and so through its filter
+    // (core/base/streams/inert_output.h).
+    const OwnedDescriptor errors(
+        setup.errors == STDERR_FILENO ? ::memfd_create("errors", MFD_CLOEXEC) : -1);
+    if (errors.number() >= 0) setup.errors = errors.number();
     Result<Subprocess> process = Subprocess::start(setup);
     ::close(ends[1]);
     if (!process.ok()) return process.error();
     std::string output = read_until_closed(reading.number());
-    return ProgramResult{.code = process.value().wait(), .output = std::move(output)};
+    const int code = process.value().wait();
+    if (errors.number() >= 0 && ::lseek(errors.number(), 0, SEEK_SET) == 0)
+        std::cerr << read_until_closed(errors.number());
+    return ProgramResult{.code = code, .output = std::move(output)};
 }
 
 ProgramResult run_in_shell(const std::string& command) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/base/output_file.h"
+#include "core/base/streams/inert_output.h"
 #include "reports/stored/record_format.h"
 
 namespace wavetank {
@@ -19,6 +20,7 @@ TraceFile::TraceFile(std::string path) : path_(std::move(path)) {
 }
 
 void TraceFile::write(const TraceEvent& event) {
+    const InertOutput filter(out_);  // the file may be the standard output
     if (out_ && !(out_ << trace_event_to_json(event) << std::endl)) error_ = errno;
 }
 

@@ -15,7 +15,7 @@ add_executable(wavetank_simulator simulator_main.cc)
 target_link_libraries(wavetank_simulator PRIVATE wavetank_tools_wavetank_simulate)
 if(wavetank_IS_TOP_LEVEL)
     # It takes single files of their layer, so that the layers of other commands need not be built.
-    add_executable(wavetank_first first_main.cc simulate/executable_options.cc simulate/inert_output.cc
+    add_executable(wavetank_first first_main.cc simulate/executable_options.cc
                    simulate/kept_failures.cc simulate/progress_line.cc
                    simulate/report_files.cc simulate/run_command.cc simulate/run_request.cc
                    simulate/run_session.cc simulate/runner_options.cc simulate/selection_options.cc)
@@ -79,7 +79,8 @@ if(wavetank_IS_TOP_LEVEL)
         set_tests_properties(short_output_${part} PROPERTIES TIMEOUT 300)
     endforeach()
     add_test(NAME output_files COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/output_files_test.py $<TARGET_FILE:wavetank>)
-    set_tests_properties(output_files PROPERTIES TIMEOUT 300)
+    add_test(NAME foreign_text COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/foreign_text_test.py $<TARGET_FILE:wavetank>)
+    set_tests_properties(output_files foreign_text PROPERTIES TIMEOUT 300)
     if(NOT WAVETANK_SANITIZE)  # a sanitizer cannot start under a limit for memory
         add_test(NAME surroundings COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/surroundings_test.py $<TARGET_FILE:wavetank>)
     endif()

@@ -122,6 +122,9 @@ std::string file_of(const Engine& engine, Setup setup, const RunRecord& record, 
         const std::string comment = sample->words() + ": " + in_one_line(record);
         for (const std::string& line : wrapped(comment, kScreenColumns - 2))
             text += "# " + line + "\n";
+    } else {
+        // `shrink --to` recognizes its earlier results by their first line.
+        text = "# Fails with its seed; no other seed was tried.\n";
     }
     for (const std::string& line : facts_table(record.story, kScreenColumns - 4))
         text += "#   " + line + "\n";

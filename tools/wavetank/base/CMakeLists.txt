@@ -34,10 +34,10 @@ configure_file(build_constants.h.in ${PROJECT_BINARY_DIR}/generated/tools/waveta
 
 wavetank_layer(NAME tools/wavetank/base
     SOURCES build_info.cc command_table.cc completion.cc dispatch.cc end_by_signal.cc
-            json_output.cc output_options.cc plot_file.cc program_main.cc
+            json_output.cc output_kinds.cc output_options.cc plot_file.cc program_main.cc
             report_stand_ins.cc subcommand.cc
     DEPS core/application core/base core/config core/process
-    LIBS fmt::fmt Boost::program_options)
+    LIBS fmt::fmt Boost::program_options nlohmann_json::nlohmann_json)
 # Each commit changes this file's constants, and must not compile the whole layer again.
 set_source_files_properties(build_info.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_include_directories(wavetank_tools_wavetank_base PRIVATE ${PROJECT_BINARY_DIR}/generated)

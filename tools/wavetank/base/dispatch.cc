@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <optional>
 
+#include "core/base/streams/inert_output.h"
 #include "core/config/suggest.h"
 #include "core/process/installation.h"
 #include "tools/wavetank/base/build_info.h"
@@ -133,7 +134,8 @@ int print_completion_script(const Program& program, const std::vector<std::strin
     if (words != std::vector<std::string>{"bash"}) {
         return usage_error(program, "", "--completion needs a shell, and knows only bash");
     }
-    program.out << bash_completion(program.name.substr(program.name.rfind('/') + 1));
+    InertOutput::as(OutputFormat::Raw, program.out)
+        << bash_completion(program.name.substr(program.name.rfind('/') + 1));
     return kExitPassed;
 }
 
@@ -189,6 +191,8 @@ int dispatch(const Program& program, const std::vector<std::string>& arguments) 
     for (const Subcommand* command : program.commands) {
         if (word != command->name) continue;
         const std::optional<std::string> help = wanted_help(*command, rest);
+        // What the own command of an application prints may be any data.
+        if (command->table == nullptr) InertOutput::as(OutputFormat::Raw, program.out);
         if (!help) return run_command(*command, program, with_long_options(*command, rest));
         program.out << with_name_of(program, *help) << place_of_named_files(*help);
         return kExitPassed;
@@ -197,6 +201,8 @@ int dispatch(const Program& program, const std::vector<std::string>& arguments) 
 }
 
 int run_program(const Program& program, const std::vector<std::string>& arguments) {
+    const InertOutput out(program.out);
+    const InertOutput err(program.err);
     const int code = dispatch(program, arguments);
     program.out.flush();
     if ((program.out && std::ferror(stdout) == 0) || reader_has_left()) return code;

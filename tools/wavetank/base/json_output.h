@@ -15,6 +15,10 @@ inline constexpr int kCommandJsonVersion = 1;
 inline constexpr CommandRow kJsonRow =
     row::output(option::kJson, "also write the result as JSON; - prints only that");
 
+// A table of `measure` or `bench` may be a baseline that cannot be measured again. So until a whole
+// new table has taken its place, it has a copy with this ending, and perhaps a number.
+inline constexpr const char* kKeptTableEnding = ".earlier";
+
 // Runs `command`, and writes the text that it has left in `json`, or else its exit code. `json` is
 // null without --json.
 using JsonCommand = std::function<Result<int>(const Program& program, std::string* json)>;

@@ -5,13 +5,13 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <sstream>
 #include <utility>
 
 #include "core/base/output_file.h"
 #include "core/base/text.h"
+#include "tools/wavetank/base/output_kinds.h"
 #include "tools/wavetank/base/report_stand_ins.h"
 
 namespace wavetank {
@@ -73,22 +73,18 @@ void add_with_parts(std::string value, std::vector<std::string>* inputs) {
     for (std::string part; parts >> part;) inputs->push_back(part);
 }
 
-// Like a FileGuard, for all commands: a file is replaced only by one of its own format.
-const char* unless_same_format(const Option* option, const std::string& path) {
-    const auto begins_with = [&](char wanted) {
-        char first = wanted;  // an empty file has any format
-        std::ifstream(path) >> first;
-        return first == wanted;
-    };
-    if (option == &option::kJson || option == &option::kTrace)
-        return begins_with('{') ? nullptr : "is not JSON";
-    if (option == &option::kJunit) return begins_with('<') ? nullptr : "is not XML";
-    if (option == &option::kHtml) return begins_with('<') ? nullptr : "is not HTML";
-    // The other formats have no such mark.
-    constexpr std::string_view kEndings[] = {".c",  ".cc", ".cpp",  ".h",  ".hpp", ".go", ".rs",
-                                             ".py", ".js", ".java", ".sh", ".mjs", ".so"};
-    const bool is_code = std::ranges::count(kEndings, fs::path(path).extension().string()) > 0;
-    return is_code ? "is part of a program" : nullptr;
+// Nothing if the command decides that, because the kind depends on more than the option.
+std::optional<OutputKind> kind_written_by(std::string_view command, const Option* option) {
+    if (option == &option::kJson && command == "measure") return OutputKind::TableOfMeasure;
+    if (option == &option::kJson && command == "bench") return OutputKind::TableOfBench;
+    if (option == &option::kJson) return OutputKind::Json;
+    if (option == &option::kJunit) return OutputKind::Junit;
+    if (option == &option::kHtml) return OutputKind::Page;
+    if (option == &option::kTrace) return OutputKind::Trace;
+    if (option == &option::kDigests) return OutputKind::Digests;
+    if (option == &option::kWriteEventDigests) return OutputKind::EventDigests;
+    if (option == &option::kTo && command == "calibrate") return OutputKind::Calibration;
+    return std::nullopt;
 }
 
 }  // namespace
@@ -143,10 +139,10 @@ std::optional<Error> check_outputs(const CommandTable& table, const Arguments& g
         if (!fs::exists(file, missing)) continue;
         const char* why = row.guard != nullptr ? row.guard(path) : nullptr;
         if (why == nullptr && is_input(table, given, path)) why = "is an input of this command";
-        if (why == nullptr) why = unless_same_format(row.option, path);
-        if (why == nullptr) continue;
-        return Error{fmt::format("--{} would replace '{}', which {}, so name another file", name,
-                                 printable(path), why)};
+        const std::string writer = fmt::format("--{}", name);
+        if (why != nullptr) return replacement_error(writer, path, why);
+        const std::optional<OutputKind> kind = kind_written_by(table.name, row.option);
+        if (auto error = kind ? refuse_other_kind(writer, path, *kind) : std::nullopt) return error;
     }
     return std::nullopt;
 }

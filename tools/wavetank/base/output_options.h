@@ -1,5 +1,6 @@
 // The files that the options of a command name for its results. No such file may be an input of the
-// same command, have another format, or be named twice. core/base/output_file.h writes them.
+// same command, be anything but an earlier output of its kind (output_kinds.h), or be named twice.
+// core/base/output_file.h writes them.
 #pragma once
 
 #include <optional>

@@ -19,7 +19,7 @@ std::optional<std::string> begin_reports(const Arguments& given, const std::stri
 // These two take the words of the command, because those may not be valid arguments. Then a word
 // may name a file by mistake, so they replace only reports of Wavetank, and no input.
 // Before the command: replaces the reports of earlier commands. A table of `measure` or `bench`
-// stays until begin_reports, because it may be a baseline that cannot be measured again.
+// stays until begin_reports, because it may be a baseline. By then run_with_json has a copy.
 void replace_earlier_reports(const Subcommand& command, const std::vector<std::string>& words);
 // After the command: adds its exit code to the stand-ins that are left.
 void end_stand_ins(const Subcommand& command, const std::vector<std::string>& words, int code);

@@ -3,6 +3,7 @@
 
 #include "core/application/refuse.h"
 #include "core/applications/key_value/kv.h"
+#include "core/base/streams/inert_output.h"
 #include "core/base/text.h"
 #include "core/config/suggest.h"
 #include "core/env/request_id.h"
@@ -55,7 +56,8 @@ int carry_out(const Program& program, const ClientCall& call, const KvCommand& c
             *reply);
         return kExitFailed;
     }
-    if (command.function == KvFunction::Get && result->ok) program.out << result->value << "\n";
+    if (command.function == KvFunction::Get && result->ok)
+        InertOutput::as(OutputFormat::Raw, program.out) << result->value << "\n";
     // A script has the exit code, and may expect no message.
     if (!result->ok && program.err_is_terminal)
         program.err << "wavetank client: " << why_not_ok(command) << "\n";

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/streams/inert_output.h"
 #include "core/base/text.h"
 #include "core/discovery/search.h"
 #include "core/service/joining/announced.h"
@@ -29,8 +30,9 @@ Result<int> find(const Program& program, const std::vector<std::string>& words) 
             program.err << "wavetank cluster: " << found.error().message << "\n";
             return kExitFailed;
         }
-        program.out << "# As announced. Options, sessions and certificates are not announced.\n"
-                    << print_deployment(deployment_of(found.value().about));
+        InertOutput::as(OutputFormat::Textproto, program.out)
+            << "# As announced. Options, sessions and certificates are not announced.\n"
+            << print_deployment(deployment_of(found.value().about));
         return kExitPassed;
     }
     const Result<std::vector<FoundCluster>> found = find_clusters("", kAllPatience);

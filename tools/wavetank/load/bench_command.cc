@@ -27,6 +27,7 @@
 #include "tools/wavetank/base/build_info.h"
 #include "tools/wavetank/base/end_by_signal.h"
 #include "tools/wavetank/base/json_output.h"
+#include "tools/wavetank/base/output_kinds.h"
 #include "tools/wavetank/base/report_stand_ins.h"
 #include "tools/wavetank/load/bench_output.h"
 #include "tools/wavetank/load/bench_settings.h"
@@ -602,14 +603,16 @@ Result<int> bench_cluster(const Program& program, const Arguments& given, std::s
 }
 
 int bench_hardware(const Program& program, const Arguments& arguments) {
+    const std::string file = option::kResults.text(arguments);
+    if (has_content(file) && !ends_of_file(file).contains("; disk: "))
+        return not_measured(program, replacement_error("--results", file, "describes no hardware"));
     std::string text;
     for (const auto& [name, words] : bench::machine_conditions()) {
         text += fmt::format("{}: {}; ", name, words);
     }
     const Result<std::string> disk = bench::disk_condition(option::kDir.text(arguments));
     if (!disk.ok()) return not_measured(program, disk.error());
-    const auto problem =
-        write_whole(option::kResults.text(arguments), text + "disk: " + disk.value());
+    const auto problem = write_whole(file, text + "disk: " + disk.value());
     return problem ? not_measured(program, Error{*problem}) : kExitPassed;
 }
 

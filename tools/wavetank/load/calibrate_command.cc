@@ -12,6 +12,7 @@
 #include "tools/throughput/sitting.h"
 #include "tools/throughput/wavetank_system.h"
 #include "tools/wavetank/base/end_by_signal.h"
+#include "tools/wavetank/base/output_kinds.h"
 #include "tools/wavetank/load/commands.h"
 
 namespace wavetank {
@@ -38,8 +39,7 @@ Result<int> run_calibrate(const Program& program, const Arguments& arguments) {
         program.err << settings.error().message << "\n";
         return kExitFailed;
     }
-    std::string text =
-        "# The times of a machine, for --set @FILE and bench cluster --calibration FILE.\n";
+    std::string text = fmt::format("{} and bench cluster --calibration FILE.\n", kCalibrationTitle);
     text += fmt::format("{}{}\n", kSettingsVersionMark, kSettingsVersion);
     for (const auto& [name, words] : bench::machine_conditions()) {
         text += fmt::format("# {}: {}\n", name, words);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
@@ -16,7 +17,7 @@
 #include "tools/runner/varied_scenarios.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/simulate/commands.h"
-#include "tools/wavetank/simulate/inert_output.h"
+#include "tools/wavetank/simulate/reach_of_file.h"
 #include "tools/wavetank/simulate/selection_options.h"
 
 namespace wavetank {
@@ -82,6 +83,7 @@ class FileChecks {
         const nlohmann::json result{{"version", kCommandJsonVersion},
                                     {"files", correct_files_},
                                     {"mistakes", mistakes_},
+                                    {"runs", reach_},
                                     {"warnings", warnings_}};
         if (json != nullptr) *json = result.dump(1) + "\n";
         return mistakes_.empty() ? kExitPassed : kExitUsage;
@@ -97,11 +99,15 @@ class FileChecks {
         program_.err << printable(message) << "\n";
         mistakes_.push_back(printable(message));
     }
-    void explain(const std::string& file, const std::string& page) {
+    void explain(const std::string& file, const std::string& page,
+                 const std::vector<Reach>& reach = {}) {
         correct_files_.push_back(printable(file));
+        for (const Reach& each : reach)
+            reach_.push_back({{"file", printable(file)}, {each.what, printable(each.text)}});
         if (option::kQuiet.in(arguments_)) return;
         program_.out << (is_first_ ? "" : "\n") << printable(file) << "\n"
-                     << wrapped_page(page, text_columns(program_)) << std::flush;
+                     << reach_text(reach) << wrapped_page(page, text_columns(program_))
+                     << std::flush;
         is_first_ = false;
     }
 
@@ -185,12 +191,16 @@ class FileChecks {
         const auto scenarios = varied(*program_.engine, loaded, changes);
         if (!is_good(scenarios)) return;
         changes.with_variants = true;
+        std::map<std::string, std::vector<LoadedScenario>> variants;
         for (const LoadedScenario& scenario : loaded) {
             if (scenario.setup.measure.variants.empty()) continue;
-            if (!is_good(varied(*program_.engine, {scenario}, changes))) return;
+            const auto all = varied(*program_.engine, {scenario}, changes);
+            if (!is_good(all)) return;
+            variants[scenario.file] = all.value();
         }
         for (const LoadedScenario& scenario : scenarios.value()) {
-            explain(scenario.file, program_.engine->explain(scenario.setup));
+            explain(scenario.file, program_.engine->explain(scenario.setup),
+                    reach_of(scenario, variants[scenario.file]));
             for (const auto warnings_of : {setup_warnings, step_warnings}) {
                 for (const std::string& warning : warnings_of(scenario.setup)) {
                     warnings_.push_back(printable(scenario.file + ": warning: " + warning));
@@ -206,11 +216,10 @@ class FileChecks {
     std::vector<std::string> correct_files_;
     std::vector<std::string> mistakes_;
     std::vector<std::string> warnings_;
+    nlohmann::json reach_ = nlohmann::json::array();
 };
 
 Result<int> run_check(const Program& program, const Arguments& arguments) {
-    const InertOutput out(program.out);
-    const InertOutput err(program.err);
     if (arguments.words.empty()) {
         return Error{"which scenario? Give a file or a folder"};
     }
@@ -228,7 +237,8 @@ Validates and describes scenarios, cluster files and 'bench' plans, without
 running them. FILE is a path, the name of a scenario or folder in the library,
 or - for standard input. All errors are listed with their line and column.
 Incompatible scenario settings get a warning, such as an election timeout below
-the round-trip time.
+the round-trip time. It also shows the commands that a scenario would run, the
+folders that they could read, and the libraries that it would load.
 
 )"),
     row::option(option::kQuiet, "", "print only errors, notices and warnings"),
@@ -240,7 +250,8 @@ examples:
   wavetank check my.textproto cluster.textproto
   wavetank check scenarios/library --quiet
 
-exit code: 0 all files are valid, 64 a file has errors, or wrong usage
+exit code: 0 all files are valid, 2 not enough memory, 64 a file has errors, or
+wrong usage
 )"),
 };
 

@@ -292,16 +292,6 @@ void print_judged(const Program& program, const JudgedHistory& judged) {
                 << indented(printable(judged.details), kIndent) << std::flush;
 }
 
-// In `--json *.json`, the first history would be taken for the report, and be lost.
-const char* unless_history(const std::string& path) {
-    const Result<std::string> text = read_text_file(path, kHistoryFile);
-    // A history with a mistake is still one. Earlier reports only quote its events.
-    const bool is_other = text.ok() && (text.value().starts_with("<?xml") ||
-                                        text.value().starts_with("{\n \"histories\": [") ||
-                                        text.value().find("invoke") == std::string::npos);
-    return is_other ? nullptr : "may be a history";
-}
-
 Result<int> check_histories(const Program& program, const Arguments& given, std::string* json) {
     if (given.words.empty()) return Error{"which history? Give a file, or - for standard input"};
     const Result<HistoryJudging> judging = read_options(given);
@@ -369,9 +359,8 @@ exit code: 0 linearizable, 1 not linearizable, 2 unknown, 64 wrong usage or file
 )"),
     row::more(),
     row::text("\nmore options:\n"),
-    row::output(option::kJunit, "also write the results as JUnit XML", unless_history),
-    row::output(option::kJson, "also write the results as JSON; - prints only that",
-                unless_history),
+    row::output(option::kJunit, "also write the results as JUnit XML"),
+    row::output(option::kJson, "also write the results as JSON; - prints only that"),
     row::option(option::kNilReads, "check|ignore",
                 "check: a read of nil means that the register was empty; the default for a log. "
                 "ignore: it says nothing, as in Knossos. For EDN the default is to try both; the "

@@ -12,6 +12,7 @@
 #include "sim/record/run_end.h"
 #include "tools/runner/explain.h"
 #include "tools/runner/shrink/what_if.h"
+#include "tools/wavetank/base/output_kinds.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/executable_options.h"
 #include "tools/wavetank/simulate/report_files.h"
@@ -110,6 +111,28 @@ Result<const Format*> chosen_format(const Arguments& arguments) {
     return format;
 }
 
+OutputKind kind_of_export(const Format& format) {
+    const std::string_view name = format.name;
+    if (name == "perfetto") return OutputKind::Perfetto;
+    if (name == "shiviz") return OutputKind::Shiviz;
+    if (name == "jepsen") return OutputKind::Jepsen;
+    return name == "mermaid" ? OutputKind::Mermaid : OutputKind::Page;
+}
+
+// The default name depends on the verdict. The error has the option that names another file.
+Result<std::string> file_of_export(const Arguments& arguments, const Format& format,
+                                   Verdict verdict) {
+    const bool is_page = &format == &formats()[0];
+    const char* usual = is_page && verdict == Verdict::Pass ? "run.html" : format.file;
+    const bool has_html = option::kHtml.in(arguments) || (is_page && !option::kTo.in(arguments));
+    const Option& target = has_html ? option::kHtml : option::kTo;
+    const std::string file = target.in(arguments) ? target.text(arguments) : usual;
+    const std::string writer =
+        fmt::format("{}--{}", target.in(arguments) ? "" : "the default of ", target.name);
+    if (auto error = refuse_other_kind(writer, file, kind_of_export(format))) return *error;
+    return file;
+}
+
 Result<int> run_explain(const Program& program, const Arguments& arguments, Runner& runner) {
     const Result<const Format*> named = chosen_format(arguments);
     if (!named.ok()) return named.error();
@@ -134,6 +157,8 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
     const OneRun run{.engine = runner.engine(), .setup = setup, .seed = seed};
     const RunRecord record = explained_run(runner, run);
     if (runner.signal() != 0) return kExitSignal + runner.signal();
+    const Result<std::string> target = file_of_export(arguments, format, record.verdict());
+    if (!target.ok()) return target.error();
     const bool is_page = &format == &formats()[0];
     const Needs needs =
         is_page ? needs_of(runner, setup, record, shown_trials(program, kWhatIfTime)) : Needs();
@@ -149,9 +174,7 @@ Result<int> run_explain(const Program& program, const Arguments& arguments, Runn
         return kExitUnknown;
     }
 
-    const char* usual = is_page && record.verdict() == Verdict::Pass ? "run.html" : format.file;
-    const Option& target = option::kHtml.in(arguments) ? option::kHtml : option::kTo;
-    const std::string file = target.in(arguments) ? target.text(arguments) : usual;
+    const std::string& file = target.value();
     if (const auto problem = write_run(writer, file, format, run, session, session.runs[0])) {
         if (writer.signal() != 0) return kExitSignal + writer.signal();
         program.out << result_text(session, {.colour = program.out_has_colour,

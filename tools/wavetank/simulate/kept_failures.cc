@@ -133,7 +133,16 @@ std::string note_on_folders(const Session& session) {
     const std::string out = has_page ? page + " shows it; " : "";
     const VerdictCounts counts = count_verdicts(session);
     const uint64_t all = counts.failed + counts.unknown;
-    const uint64_t kept = session.kept_failures ? session.kept_failures->size() : all;
+    // An earlier command may have left the folders of further runs.
+    const auto is_there = [&](const RunEntry& run) {
+        return run.record.verdict() != Verdict::Pass &&
+               (has_folder(session, run.record) ||
+                has_record(
+                    failure_folder(session.failures, {run.record.scenario, run.record.seed})));
+    };
+    const uint64_t kept = session.kept_failures
+                              ? static_cast<uint64_t>(std::ranges::count_if(session.runs, is_there))
+                              : all;
     if (has_page && kept == all) return out + "each run that did not pass has such a folder\n";
     if (kept == all) return session.failures + " has a folder for each run that did not pass\n";
     return out + fmt::format("{} has folders for {} of these {} runs (--keep)\n", session.failures,

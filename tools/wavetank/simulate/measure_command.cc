@@ -19,6 +19,7 @@
 #include "tools/runner/saved_failures.h"
 #include "tools/runner/simulation_engine.h"
 #include "tools/wavetank/base/json_output.h"
+#include "tools/wavetank/base/output_kinds.h"
 #include "tools/wavetank/base/plot_file.h"
 #include "tools/wavetank/base/report_stand_ins.h"
 #include "tools/wavetank/simulate/baseline_options.h"
@@ -302,8 +303,11 @@ Result<StoredTable> read_baseline(const Program& program, const Arguments& given
     if (baseline.path.empty()) return StoredTable();
     const Result<std::string> json = json_of_baseline(program, given, baseline, request, core);
     Result<StoredTable> table = json.ok() ? parse_measured_json(json.value()) : json.error();
-    if (!table.ok())
-        return Error{printable("--baseline " + baseline.path + ": " + table.error().message)};
+    if (!table.ok()) {
+        const std::string kept = baseline.path + kKeptTableEnding;
+        return Error{printable("--baseline " + baseline.path + ": " + table.error().message +
+                               (is_table(kept) ? "; an earlier table is in " + kept : ""))};
+    }
     if (table.value().build.empty()) table.value().build = baseline.build;
     return table;
 }

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "core/base/output_file.h"
+#include "core/base/streams/inert_output.h"
 #include "core/base/text.h"
 #include "scenarios/generate/matrix.h"
 #include "scenarios/language/parse.h"
@@ -33,7 +34,8 @@ Result<int> print_scenario(const Program& program, const Runner& runner, const R
     const Selected& scenario = selected.scenarios[0];
     const Setup setup = setup_of(runner.engine(), scenario, request.seeds[0]);
     const std::string text = runner.engine().print(setup);
-    program.out << with_origin(text, origin_of(scenario.text.value_or(text)), setup.is_edited);
+    InertOutput::as(OutputFormat::Textproto, program.out)
+        << with_origin(text, origin_of(scenario.text.value_or(text)), setup.is_edited);
     return kExitPassed;
 }
 

@@ -16,7 +16,6 @@
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/base/option_names.h"
 #include "tools/wavetank/simulate/executable_options.h"
-#include "tools/wavetank/simulate/inert_output.h"
 #include "tools/wavetank/simulate/progress_line.h"
 
 namespace wavetank {
@@ -85,8 +84,6 @@ int print_broken_contract(const Program& program, const Finding& broken) {
 
 Result<int> with_runner(const Program& program, const Arguments& arguments,
                         const CommandFunction& command, RunnerUse use) {
-    const InertOutput out(program.out);
-    const InertOutput err(program.err);
     const Result<RunnerOptions> options = read_runner_options(program, arguments, use);
     if (!options.ok()) return options.error();
     const Result<SystemSetup> system = read_system(program, arguments);

@@ -2,14 +2,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "core/base/output_file.h"
+#include "core/base/streams/inert_output.h"
 #include "core/base/text.h"
 #include "core/process/signal_guard.h"
 #include "reports/causes.h"
 #include "reports/reproduction.h"
-#include "scenarios/language/files.h"
 #include "tools/runner/shrink/shrink.h"
+#include "tools/wavetank/base/output_kinds.h"
 #include "tools/wavetank/simulate/commands.h"
 #include "tools/wavetank/simulate/executable_options.h"
 #include "tools/wavetank/simulate/runner_options.h"
@@ -41,14 +43,6 @@ std::string command_for(const Runner& runner, const std::string& file) {
     return command;
 }
 
-// A FileGuard. A scenario may have any name, but those of `shrink` have a story.
-const char* unless_other_than_scenario(const std::string& path) {
-    const std::string text = "\n" + read_file(path).value_or("");
-    const bool may_go =
-        text == "\n" || names_a_scenario(path) || text.find("\nstory:") != text.npos;
-    return may_go ? nullptr : "is not a scenario";
-}
-
 Result<int> run_shrink(const Program& program, const Arguments& arguments, Runner& runner) {
     Result<ShrinkRequest> request = read_shrink_request(arguments);
     if (!request.ok()) return request.error();
@@ -60,6 +54,9 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
     }
     const Result<Selected> scenario = the_scenario(selected.value(), &request.value().run);
     if (!scenario.ok()) return scenario.error();
+    if (std::error_code other; !std::filesystem::equivalent(file, scenario.value().file, other)) {
+        if (auto error = refuse_other_kind("--to", file, OutputKind::ShrunkScenario)) return *error;
+    }
     std::optional<std::string> unwritable = file.empty() ? std::nullopt : make_folder_of(file);
     if (!unwritable && !file.empty()) unwritable = check_writable(file);
     if (unwritable) {
@@ -99,11 +96,12 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
                             : "interrupted; a smaller scenario may exist\n");
     }
     if (file.empty()) {
-        program.out << smallest.text << std::flush;
+        InertOutput::as(OutputFormat::Textproto, program.out) << smallest.text << std::flush;
         return code;
     }
     if (const auto problem = write_whole(file, smallest.text)) {
-        program.out << smallest.text << std::flush;  // the search may have taken long
+        // The search may have taken long.
+        InertOutput::as(OutputFormat::Textproto, program.out) << smallest.text << std::flush;
         program.err << *problem << "\n";
         return kExitNotWritten;
     }
@@ -124,8 +122,7 @@ The result is a regression test, with enough seeds. FAILURE_FOLDER is a folder
 that 'run --out' wrote. The seed may also precede the scenario, without --seed.
 
 )"),
-    row::output(option::kTo, "write the scenario to this file instead of printing it",
-                unless_other_than_scenario),
+    row::output(option::kTo, "write the scenario to this file instead of printing it"),
     row::option(option::kDuration, "TIME", "the time limit of the search; default: 1m"),
     row::option(option::kJobs, "N", "use N processes; default: the number of cores"),
     row::as_for_run(option::kSystem),

@@ -268,16 +268,16 @@ TEST_F(CiTest, AFolderHasNoPartOfALargeFile) {
 
 TEST_F(CiTest, AFullDiskLeavesOldFilesWhole) {
     write("bad.textproto", "story: 'x' servers: 3 step { at: '1s' expect { voters: 2 } }");
-    write("small.textproto", "story: 'mine'");
-    write("small.html", "<p>mine");
     ASSERT_EQ(real("run bad.textproto --out out").code, 1);
+    const std::string explain = "explain out/bad-seed-1 --to small.html";
+    const std::string shrink = "shrink out/bad-seed-1 --to small.textproto";
+    ASSERT_EQ(real(explain).code + real(shrink).code, 0);
     const auto sums = [&] {
         return shell("cksum out/bad-seed-1/[rs]* small.*; find . -name '.?*'").out;
     };
     const std::string before = sums();
-    for (const std::string command :
-         {"run bad.textproto --out out", "explain out/bad-seed-1 --html small.html",
-          "shrink out/bad-seed-1 --to small.textproto"}) {
+    for (const std::string& command :
+         {std::string("run bad.textproto --out out"), explain, shrink}) {
         const Ended cut =
             shell("(ulimit -f 0; trap '' XFSZ; " WAVETANK_PROGRAM " " + command + " 2>&1) | cat");
         EXPECT_THAT(cut.out, HasSubstr("File too large")) << command;

@@ -16,6 +16,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 import unittest
 from pathlib import Path
 
@@ -40,7 +41,7 @@ NEED_SERVERS = {"bench", "calibrate", "client", "cluster", "inspect", "replay --
 OUTPUTS = "junit|html|json|trace|digests|plot|to|results|write-event-digests"
 FOREIGN = {"junit": '<?xml version="1.0"?>\n<testsuites><testsuite name="mine"/></testsuites>\n',
            "html": "<!DOCTYPE html>\n<title>Wavetank notes</title>\n",
-           "digests": "key 0123456789abcdef\n", "to": 'story: "mine"\n'}
+           "digests": "key 0123456789abcdef\n", "to": 'story: "mine"\n', "plot": "<svg></svg>\n"}
 
 
 def help_of(*words):
@@ -92,16 +93,24 @@ class OutputFiles(unittest.TestCase):
         self.assertEqual(source.read_text(), "int history;\n")
 
         file.write_text(foreign)
-        for mistake in ("--typo", "missing"):
-            if (self.command, mistake) not in (("check", "missing"), ("check-history", "missing")):
-                self.assertEqual(self.call(file, mistake).returncode, 64)
-                self.assertEqual(file.read_text(), foreign)
+        for mistake in ("--typo", "missing", ""):
+            self.assertEqual(self.call(file, mistake).returncode, 64)
+            self.assertEqual(file.read_text(), foreign)
 
+        file.unlink()
+        self.call(file)
+        file.write_bytes(earlier := file.read_bytes() + b"\n")
         link.symlink_to(file)
+        if self.option == "plot":  # the script beside a figure says that it is ours
+            shutil.copy("file.gnuplot", "link.gnuplot")
         if self.option != "trace":  # it is written as the events happen, to survive a crash
             self.call(link, before=fill_the_disk)
-        self.assertEqual(file.read_text(), foreign)
-        self.assertEqual(list(Path().glob(".*.part")), [])
+        # An earlier report is deleted if its stand-in does not fit.
+        if not file.exists():
+            self.assertIn(self.option, ("junit", "html", "json", "digests"))
+            file.write_bytes(earlier)
+        self.assertEqual(file.read_bytes(), earlier)
+        self.assertEqual(list(Path().glob(".*.part")) + list(Path().glob("*.earlier")), [])
 
         file.chmod(0o640)
         if os.geteuid() == 0:
@@ -110,7 +119,7 @@ class OutputFiles(unittest.TestCase):
         code = self.call(link).returncode
         self.assertIn(code, (0, 1))
         self.assertTrue(link.is_symlink())
-        self.assertNotEqual(file.read_bytes(), foreign.encode())
+        self.assertNotEqual(file.read_bytes(), earlier)
         for field in ("st_uid", "st_gid", "st_mode"):
             self.assertEqual(getattr(file.stat(), field), getattr(old, field))
 
@@ -158,6 +167,82 @@ class OutputFiles(unittest.TestCase):
                                   capture_output=True)
             self.assertEqual(done.returncode, 0)
             self.assertIn("seed: 1", file.read_text())
+
+    def ends(self, code, words):
+        done = subprocess.run([PROGRAM, *words.split()], capture_output=True, text=True)
+        self.assertEqual(done.returncode, code, words + done.stderr)
+        return done.stderr
+
+    def refuses(self, words, file):
+        before = Path(file).read_bytes()
+        self.assertIn("would replace", self.ends(64, words))
+        self.assertEqual(Path(file).read_bytes(), before)
+
+    def in_new_folder(self):
+        os.chdir(self.enterContext(tempfile.TemporaryDirectory()))
+        Path("a.textproto").write_text(SCENARIO)
+        Path("calm.textproto").write_text('story: "x" duration: "300ms"')
+
+    def test_shrink_replaces_no_other_scenario_and_no_cluster_file(self):
+        self.in_new_folder()
+        Path("cluster.textproto").write_text('cluster: 1 servers { id: 1 host: "a" port: 1 }')
+        shrink = "shrink a.textproto --seed 1 -j1 --duration 1ms --to "
+        for file in ("calm.textproto", "cluster.textproto"):
+            self.refuses(shrink + file, file)
+        for _ in range(2):
+            self.ends(0, shrink + "small.textproto")
+
+    def test_each_export_replaces_only_its_own_kind_also_by_default(self):
+        self.in_new_folder()
+        files = {"page": "run.html", "perfetto": "failure.json", "shiviz": "failure.log",
+                 "jepsen": "failure.edn", "mermaid": "failure.md"}
+        explain = "explain calm.textproto --seed 1 --format "
+        for name, file in files.items():
+            Path(file).write_text("{:index 0, :time 1, :type :invoke, :process 0, :f :read}\n")
+            self.refuses(explain + name, file)
+            Path(file).unlink()
+            for _ in range(2):
+                self.ends(0, explain + name)
+        self.refuses(explain + "mermaid --to failure.log", "failure.log")
+
+    def test_a_plot_replaces_only_the_figures_of_its_script(self):
+        if shutil.which("gnuplot") is None:
+            return print("NOT RUN  --plot: gnuplot is missing")
+        self.in_new_folder()
+        plot = "measure calm.textproto --seed 1 -j1 --plot "
+        for file in ("paper.pdf", "logo.svg"):
+            Path(file).write_text("mine")
+        self.refuses(plot + "logo.html", "logo.svg")
+        for file in ("paper.html", "paper.png", "paper.svg", "paper.png", "paper.html"):
+            self.ends(0, plot + file)
+        self.refuses(plot + "paper.pdf", "paper.pdf")
+
+    def test_a_stopped_measure_keeps_the_baseline_and_leaves_no_pass(self):
+        self.in_new_folder()
+        measure, table = "measure calm.textproto -j1 ", Path("base.json")
+        for stop, kept in ((signal.SIGKILL, "base.json.earlier"),
+                           (signal.SIGTERM, "base.json.earlier2")):
+            for _ in range(2):
+                self.ends(0, measure + "--seeds 1..5 --json base.json")
+            self.assertFalse(Path(kept).exists())
+            self.refuses("check calm.textproto --json base.json", table)
+            before = table.read_bytes()
+            words = [PROGRAM, *(measure + "--seeds 1..1000000 --json base.json").split()]
+            with subprocess.Popen(words, stdout=subprocess.DEVNULL) as process:
+                while process.poll() is None and table.read_bytes() == before:
+                    time.sleep(0.01)
+                process.send_signal(stop)
+            self.assertNotEqual(json.loads(table.read_text()).get("verdict"), "pass")
+            self.assertEqual(Path(kept).read_bytes(), before)
+            self.ends(0, measure + "--seeds 1..5 --loss-max 0 --baseline " + kept)
+
+    def test_keep_counts_the_folders_of_an_earlier_command(self):
+        self.in_new_folder()
+        run = [PROGRAM, "run", "a.textproto", "-j1", "--out", "out", "--seeds", "1..4", "--keep"]
+        for keep in ("3", "1"):
+            done = subprocess.run([*run, keep], capture_output=True, text=True)
+            self.assertEqual(len(list(Path("out").glob("a-seed-*"))), 3)
+            self.assertIn("for 3 of these 4", " ".join((done.stdout + done.stderr).split()))
 
     def test_shrink_creates_the_folder(self):
         with tempfile.TemporaryDirectory() as folder:
@@ -217,18 +302,18 @@ class OutputFiles(unittest.TestCase):
         if subprocess.run([*alone, "true"], capture_output=True).returncode != 0:
             return print("NOT RUN  a small disk: this user cannot make a mount namespace")
         script = """
-            run() { "$0" explain input --seed 1 --html "$1" >/dev/null; }
+            run() { "$0" explain input --seed 1 --to "$1" >/dev/null; }
             run whole
             mkdir small && mount -t tmpfs -o size=$(($(stat -c %s whole) + 8192)) small small
-            echo "<p>mine" >small/page && ln small/page small/twin
+            head -6 whole >small/page && ln small/page small/twin
             run small/page
-            cat small/twin"""
+            head -6 whole | cmp - small/twin && echo same"""
         with tempfile.TemporaryDirectory() as folder:
             Path(folder, "input").write_text(SCENARIO)
             done = subprocess.run([*alone, "sh", "-c", script, PROGRAM], cwd=folder, text=True,
                                   capture_output=True)
             self.assertIn("No space left", done.stderr)
-            self.assertEqual(done.stdout, "<p>mine\n")
+            self.assertEqual(done.stdout, "same\n")
 
     def test_inputs_that_no_word_names(self):
         def run(words):
