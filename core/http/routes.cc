@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "core/application/omitted_reply.h"
 #include "core/application/refuse.h"
 #include "core/client/ask_status.h"
 #include "core/http/event_stream.h"
@@ -288,6 +289,9 @@ void Routes::command(const Call& call) {
         const auto reply = session.call(false, body, request_id);
         if (reply == kNoKeyValueCommand)
             return done(refusal(502, fmt::format("{}; {}", *reply, kMayBeDoneElsewhere)));
+        // Proxies and clients repeat a request after 500, 502, 503 and 504, but not after 507.
+        if (const auto why = reply ? omission_in(*reply) : std::nullopt)
+            return done(refusal(507, *why));
         if (reply) return done(answer_of(*reply));
         no_reply(session, false, request_id, done);
     };

@@ -8,7 +8,10 @@
 #include <chrono>
 #include <tuple>
 
+#include "core/application/omitted_reply.h"
+#include "core/application/refuse.h"
 #include "core/base/check.h"
+#include "core/base/sizes.h"
 #include "core/tcp/roster/roster_messages.h"
 #include "core/wire/client_codec.h"
 #include "core/wire/frame.h"
@@ -252,12 +255,28 @@ Connection* Acceptor::connection_of(ServerId server) const {
     return found == servers_.end() ? nullptr : found->second->connection.get();
 }
 
+// The replicated state keeps the whole reply, so a repetition of the request also comes here.
+static ClientReply in_place_of_large(const ClientReply& reply) {
+    const std::size_t bytes = reply.body.size();
+    return {.client = reply.client,
+            .request = reply.request,
+            .status = reply.status,
+            .leader = reply.leader,
+            .session = reply.session,
+            .body = reply.body.starts_with(kRefusalMark)
+                        ? refuse_size("the reason of the refusal", bytes, kClientPayloadBytesMax)
+                        : omitted_reply(bytes, kClientPayloadBytesMax)};
+}
+
 void Acceptor::reply(const ClientReply& reply) {
     Incoming* const route = route_of(reply.client);
     if (route == nullptr) return;
     Incoming& incoming = *route;
     const Result<std::size_t> size = append_frame(reply, incoming.connection->out());
-    if (!size.ok()) log_(size.error().message);
+    if (!size.ok()) {
+        log_(size.error().message);
+        CHECK(append_frame(in_place_of_large(reply), incoming.connection->out()).ok());
+    }
     if (std::exchange(incoming.unflushed, true)) return;
     unflushed_.push_back(&incoming);
 }

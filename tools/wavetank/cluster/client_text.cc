@@ -4,7 +4,9 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include "core/application/omitted_reply.h"
 #include "core/application/refuse.h"
+#include "core/base/streams/inert_output.h"
 #include "tools/wavetank/cluster/client_operators.h"
 
 namespace wavetank {
@@ -110,6 +112,7 @@ Result<int> send_text(const Program& program, const ClientCall& call) {
         return Error{fmt::format("what is there to {}?", verb)};
     }
     const std::string text = fmt::format("{}", fmt::join(words, " "));
+    InertOutput::as(OutputFormat::Raw, program.out);  // it gets only the replies
     if (verb == "watch") return watch(program, call, text);
     std::optional<std::string> reply;
     std::string refusal;
@@ -129,6 +132,10 @@ Result<int> send_text(const Program& program, const ClientCall& call) {
         return kExitUnknown;
     }
     if (!reply || !refusal.empty()) return no_answer(program, call, refusal);
+    if (const auto why = verb == "ask" ? std::nullopt : omission_in(*reply)) {
+        program.err << *why << "\n";
+        return kExitNotWritten;
+    }
     program.out << *reply << "\n";
     return kExitPassed;
 }

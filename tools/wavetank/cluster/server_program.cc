@@ -37,7 +37,7 @@ example:
     row::options_of(kClientCommand),
     row::text(R"(
 exit code: 0 done; 1 refused; 2 no reply in time, so a command's outcome is
-unknown; 64 wrong usage or file
+unknown; 64 wrong usage or file; 74 done, but the reply is too large
 )"),
 };
 constexpr CommandTable kTextClientCommand{
