@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <map>
 
 #include "core/base/text.h"
@@ -17,6 +16,8 @@
 
 namespace wavetank {
 namespace {
+
+constexpr const char* kNothingMeasured = "nothing was measured";
 
 struct Shown {
     const ThroughputSession& session;
@@ -46,6 +47,19 @@ const std::map<std::string, Text (*)(const Shown&)> kFormats = {
     {"json", [](const Shown& it) -> Text { return as_json(it); }},
     {"svg", as_svg}};
 
+// With a limit, only a loss is a failure. A measurement that has failed then leaves its cell open.
+Verdict verdict_of_bench(const ThroughputSession& session, const ThroughputChanges& changes) {
+    VerdictCounts counts;
+    for (const ThroughputSample& sample : session.samples) {
+        const bool is_measured = sample.problem.empty() && sample.failed == 0;
+        const Verdict otherwise = changes.loss_max ? Verdict::Unknown : Verdict::Fail;
+        add(counts, is_measured ? Verdict::Pass : otherwise);
+    }
+    return judge(counts, loss_requirements(changes),
+                 session.samples.empty() ? kNothingMeasured : "", {})
+        .verdict;
+}
+
 }  // namespace
 
 Result<BenchOutput> bench_output(const Arguments& arguments, std::string* json) {
@@ -72,12 +86,7 @@ Result<BenchOutput> bench_output(const Arguments& arguments, std::string* json) 
 
 Result<int> report_bench(const Program& program, const ThroughputSession& session,
                          const BenchOutput& output, const ThroughputChanges& changes) {
-    const bool all_measured = std::ranges::all_of(
-        session.samples, [](const auto& each) { return each.problem.empty() && each.failed == 0; });
-    // With a limit, a measurement that has failed leaves its cell open.
-    const Verdict verdict = changes.loss_max ? judge({}, loss_requirements(changes), "", {}).verdict
-                            : all_measured   ? Verdict::Pass
-                                             : Verdict::Fail;
+    const Verdict verdict = verdict_of_bench(session, changes);
     const std::string losses =
         changes.loss_max ? verdict_word(verdict, false) + "  " + loss_text(changes) : "";
     Shown shown{
@@ -107,6 +116,8 @@ Result<int> report_bench(const Program& program, const ThroughputSession& sessio
         if (auto error = draw_plot(program, output.plot, source)) return *error;
     }
     (output.format == "text" ? program.out : program.err) << losses;
+    if (session.samples.empty())
+        program.err << verdict_word(verdict, false) << "  " << kNothingMeasured << "\n";
     return exit_code(verdict);
 }
 

@@ -35,20 +35,19 @@ Result<TortureCall> read_call(const Arguments& given) {
 }
 
 // The history is judged before the replay begins, which takes some time.
-int report(const Program& program, const LocalCluster& cluster, const TortureResult& result) {
+int report(const Program& program, const LocalCluster& cluster, const TortureResult& result,
+           bool has_past) {
     program.out << result.counts << "\n";
     (result.has_crash ? program.err : program.out) << result.words << "\n" << std::flush;
-    const TortureReplay replay = replay_torture(program, cluster, result.history);
+    const TortureReplay replay = replay_torture(
+        program, cluster, result.has_crash ? Verdict::Fail : result.history, has_past);
     if (replay.signal != 0) {
         program.err << "interrupted: no verdict\n";
         return kExitSignal + replay.signal;
     }
     program.out << fmt::format("history {}\nreplay {}\n", name_of(result.history), replay.words);
-    // A replay of incomplete recordings has said so, and takes nothing from the other checks.
-    const bool fails = replay.verdict == Verdict::Fail || result.has_crash;
-    const Verdict both = fails ? Verdict::Fail : result.history;
-    program.out << "verdict " << name_of(both) << "\n";
-    return exit_code(both);
+    program.out << "verdict " << name_of(replay.verdict) << "\n";
+    return exit_code(replay.verdict);
 }
 
 Result<TortureResult> start_and_play(const Program& program, const TortureCall& call, Stage& stage,
@@ -84,6 +83,7 @@ Result<int> torture(const Program& program, const TortureCall& call) {
                                to_string(build_info()), cluster.servers().size(),
                                to_string(call.plan.span), call.directory)
                 << std::flush;
+    const bool has_past = has_run_before(cluster);
     const Result<TortureResult> result = start_and_play(program, call, stage.value(), *signals);
     if (signals->caught() != 0) {
         take_down_ours(stage.value());
@@ -94,7 +94,7 @@ Result<int> torture(const Program& program, const TortureCall& call) {
     take_down(stage.value());
     signals.reset();
     if (!result.ok()) return result.error();
-    return report(program, cluster, result.value());
+    return report(program, cluster, result.value(), has_past);
 }
 
 std::optional<Error> refuse_disasters(const Program& program, const std::string& directory) {
@@ -193,8 +193,9 @@ more options:
                 "not count the skew as elapsed time; needs libfaketime"),
     row::text(R"(
 The recordings of a test that has not passed stay in DIR/recording-N, for
-'wavetank replay --recorded'. If the cluster has run before, or a recording
-reaches its limit, the replay says what it could not check.
+'wavetank replay --recorded'. If the replay cannot check everything, it says
+why, and the verdict is unknown. Only a cluster that has run before may pass
+with incomplete recordings.
 
 The cluster is started with a relay ('wavetank cluster start --cuttable'), and
 stopped at the end. If it is already running, it must have a relay, and its

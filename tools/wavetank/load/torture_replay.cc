@@ -11,6 +11,9 @@
 #include "reports/checks.h"
 #include "reports/recorded_session.h"
 #include "reports/result.h"
+#include "reports/tally.h"
+#include "sim/record/oracles.h"
+#include "sim/record/run_end.h"
 #include "tools/runner/recorded/replay_recordings.h"
 #include "tools/wavetank/base/build_info.h"
 
@@ -49,7 +52,32 @@ void print_checks(const Program& program, const Session& session) {
     }
 }
 
+// With a past, the replay is waived only if it has ended, and lacks nothing but inputs.
+Requirement::State state_of_replay(const Result<RunRecord>& record, bool has_past) {
+    using enum Requirement::State;
+    if (!record.ok()) return Open;
+    const Verdict verdict = record.value().verdict();
+    if (verdict != Verdict::Unknown) return verdict == Verdict::Pass ? Met : Broken;
+    const Finding* const doubt = main_finding(record.value());
+    const bool has_gaps =
+        doubt != nullptr && doubt->oracle == kJudgementRule && has_digest(record.value());
+    return has_past && has_gaps ? Waived : Open;
+}
+
+Verdict verdict_of_torture(Verdict run, Requirement::State replay) {
+    VerdictCounts runs;
+    add(runs, run);
+    const Requirement row{RequirementKind::OfCheck, "torture", "", "replay", replay, ""};
+    return judge(runs, {row}, "", {}).verdict;
+}
+
 }  // namespace
+
+bool has_run_before(const LocalCluster& cluster) {
+    return std::ranges::any_of(cluster.servers(), [&](ServerId id) {
+        return std::filesystem::exists(cluster.data_of(id) + "/raft.db");
+    });
+}
 
 std::optional<Error> begin_recordings(const Program& program, LocalCluster& cluster,
                                       Duration span) {
@@ -72,7 +100,8 @@ void remove_recordings(const LocalCluster& cluster) {
     }
 }
 
-TortureReplay replay_torture(const Program& program, const LocalCluster& cluster, Verdict history) {
+TortureReplay replay_torture(const Program& program, const LocalCluster& cluster, Verdict run,
+                             bool has_past) {
     TortureReplay replay{.words = name_of(Verdict::Unknown)};
     const Result<std::string> folder = move_recordings(cluster);
     const Result<RunRecord> record =
@@ -82,17 +111,21 @@ TortureReplay replay_torture(const Program& program, const LocalCluster& cluster
                                          .page = folder.value() + "/failure.html",
                                          .signal = &replay.signal})
                     : folder.error();
+    const Requirement::State state = state_of_replay(record, has_past);
+    replay.verdict = verdict_of_torture(run, state);
     if (!record.ok()) {
         program.out << "nothing was replayed: " << record.error().message << "\n";
+        if (folder.ok()) program.out << fmt::format("the recordings are in {}\n", folder.value());
         return replay;
     }
-    replay.verdict = record.value().verdict();
-    replay.words = name_of(replay.verdict);
+    replay.words = name_of(record.value().verdict());
+    if (state == Requirement::State::Waived)
+        replay.words += " (not required, because the cluster has run before)";
     const Finding* finding = main_finding(record.value());
-    if (replay.verdict == Verdict::Fail) replay.words += fmt::format(" ({})", finding->oracle);
+    if (state == Requirement::State::Broken) replay.words += fmt::format(" ({})", finding->oracle);
     const Session session =
         recorded_session({.program = program.name}, {folder.value()}, record.value());
-    if (history == Verdict::Pass && replay.verdict != Verdict::Fail && replay.signal == 0) {
+    if (replay.verdict == Verdict::Pass && replay.signal == 0) {
         print_checks(program, session);
         std::error_code ignored;
         std::filesystem::remove_all(folder.value(), ignored);

@@ -17,13 +17,18 @@ std::optional<Error> begin_recordings(const Program& program, LocalCluster& clus
 // Those of servers that do not run.
 void remove_recordings(const LocalCluster& cluster);
 
+// Ask this before the servers start. The recordings of such a cluster cannot be complete.
+bool has_run_before(const LocalCluster& cluster);
+
 struct TortureReplay {
-    Verdict verdict = Verdict::Unknown;
-    std::string words;  // the verdict, and the oracle of a failure: "fail (vote truth)"
+    Verdict verdict = Verdict::Unknown;  // of the whole test
+    std::string words;  // the result of the replay alone, such as "fail (vote truth)"
     int signal = 0;     // that has ended the replay
 };
-// Replays the recordings, and prints the result. They are kept if `history` is not Pass, or if the
-// replay fails. Requires that the servers have ended, and that no SignalGuard exists.
-TortureReplay replay_torture(const Program& program, const LocalCluster& cluster, Verdict history);
+// Replays the recordings, prints the result, and lets the tally judge it together with the `run`.
+// The recordings are kept unless that gives Pass. Requires that the servers have ended, and that no
+// SignalGuard exists.
+TortureReplay replay_torture(const Program& program, const LocalCluster& cluster, Verdict run,
+                             bool has_past);
 
 }  // namespace wavetank

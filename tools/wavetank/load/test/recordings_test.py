@@ -4,7 +4,9 @@
 usage: recordings_test.py WAVETANK STACK
 """
 
+import contextlib
 import pathlib
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -87,6 +89,29 @@ class Recordings(unittest.TestCase):
                          "--port", str(free_ports(3)))
         self.assertIn("history pass replay pass verdict pass", said)
         self.assertEqual(list((self.folder / "c").glob("**/*.rec")), [])
+        said = self.call(WAVETANK, "torture", "--dir", "c", "--duration", "1s")
+        self.assertRegex(said, "replay unknown .*has run before.* verdict pass")
+
+    def test_torture_with_an_incomplete_replay_is_unknown_and_keeps_its_recordings(self):
+        words = [WAVETANK, "torture", "--dir", "c", "--duration", "3s", "--servers", "3",
+                 "--port", str(free_ports(3))]
+        with subprocess.Popen(words, cwd=self.folder, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT) as torture:
+            next(line for line in torture.stdout if "faults begin" in line)
+            min((self.folder / "c").glob("**/*.rec")).unlink()
+            said = " ".join(torture.stdout.read().split())
+        self.assertIn("history pass replay unknown verdict unknown", said)
+        self.assertEqual(torture.returncode, 2)
+        self.assertNotEqual(list((self.folder / "c").glob("recording-1/*/*.rec")), [])
+
+    def test_bench_without_a_measurement_is_unknown(self):
+        self.call(WAVETANK, "bench", "cluster", "--servers", "1", "--payload", "4",
+                  "--concurrency", "1", "--messages", "5", "--warmup-messages", "1",
+                  "--repeats", "1", "--results", "r.sqlite")
+        with contextlib.closing(sqlite3.connect(self.folder / "r.sqlite")) as results, results:
+            results.execute("DELETE FROM sample")
+        self.assertIn("nothing was measured", self.call(WAVETANK, "bench", "show", "r.sqlite",
+                                                        code=2))
 
 
 if __name__ == "__main__":
