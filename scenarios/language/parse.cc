@@ -11,6 +11,7 @@
 #include "core/base/text.h"
 #include "core/config/deployment.h"
 #include "core/config/text_format.h"
+#include "core/text/characters.h"
 #include "scenario.pb.h"
 #include "scenarios/language/fields/measure_fields.h"
 #include "scenarios/language/fields/setup_fields.h"
@@ -56,6 +57,9 @@ void read_story(const Block& file, Setup* setup) {
     if (setup->story.empty()) file.error("story", "story is empty; say in one line what is shown");
     if (setup->story.find('\n') != std::string::npos) {
         file.error("story", "story has several lines; say it in one, and the rest in comments");
+    }
+    if (!is_utf8(setup->story)) {
+        file.notice("story", "story has an escape that is not UTF-8; write \\u00e9, not \\xe9");
     }
     if (setup->story.size() <= kStoryBytesMax) return;
     setup->story = cut_to(setup->story, kStoryBytesMax);

@@ -69,7 +69,7 @@ if(wavetank_IS_TOP_LEVEL)
     add_test(NAME help_has_all_options COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/help_has_all_options.sh
              $<TARGET_FILE:wavetank> $<TARGET_FILE:chat> $<TARGET_FILE:election> $<TARGET_FILE:files>
              $<TARGET_FILE:job_queue> $<TARGET_FILE:stack>)
-    foreach(part lost_checks stripped_program json_of_files json_of_servers failures_on_a_terminal width)
+    foreach(part lost_checks stripped_program json_of_files json_of_servers hints failures_on_a_terminal width)
         add_test(NAME output_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/output_test.sh ${part} $<TARGET_FILE:wavetank>)
         set_tests_properties(output_${part} PROPERTIES TIMEOUT 300)
     endforeach()

@@ -26,7 +26,11 @@ std::string unknown_option(const std::string& known, const std::string& option) 
     std::vector<std::string> names = {"--help"};
     std::istringstream words(known);
     for (std::string name; words >> name;) names.push_back("--" + name.substr(0, name.find('=')));
-    const std::string suggestion = nearest(option, names);
+    std::string suggestion = nearest(option, names);
+    // The most similar names of these have another purpose.
+    for (const auto& [typed, meant] : {std::pair{"--as", "--role"}, {"--record", "--compare"}}) {
+        if (option == typed && std::ranges::contains(names, meant)) suggestion = meant;
+    }
     if (suggestion.empty()) return fmt::format("there is no option '{}'", option);
     return fmt::format("there is no option '{}'; did you mean '{}'?", option, suggestion);
 }

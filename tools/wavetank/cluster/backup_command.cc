@@ -168,8 +168,8 @@ example:
 
 'wavetank inspect TARGET' verifies it later; 'wavetank restore' uses it.
 
-exit code: 0 done, 1 not done, 64 wrong usage or file, 74 written, but without
-data that the cluster has lost
+exit code: 0 done, 1 not done, 2 not enough memory, 64 wrong usage or file,
+74 written, but without data that the cluster has lost
 )"),
     row::required(option::kCluster),
 };

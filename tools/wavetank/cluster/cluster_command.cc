@@ -502,6 +502,11 @@ Result<int> run_verb(const Program& program, const Arguments& arguments, std::st
                                           : find_cluster(program, *verb, call.value(), arguments);
     if (!cluster.ok() && is_new) return not_done(program, cluster.error());
     if (!cluster.ok()) return cluster.error();
+    if (is_new && option::kTls.in(arguments) && planned.value().servers.front().http_port == 0) {
+        program.err << printable(
+            fmt::format("the servers do not serve HTTP, because {} has no {}.pem\n",
+                        option::kTls.text(arguments), kGatewayCertificate));
+    }
     if (option::kInsecure.in(arguments)) cluster.value().pass_on_insecure();
     for (const std::string& notice : cluster.value().deployment().notices) {
         program.err << notice << "\n";
@@ -598,7 +603,8 @@ examples:
                             .max = UINT16_MAX - LocalCluster::kHttpPortsAfter - kLocalServersMax}),
     row::option(option::kTls, "DIR",
                 "for a new cluster: use mutual TLS 1.3 with the certificates in DIR "
-                "(tools/test-ca): server-1, server-2, ..., and client for these commands"),
+                "(tools/test-ca): server-1, server-2, ..., client for these commands, and "
+                "gateway for HTTP"),
     row::option(option::kInsecure, "",
                 "pass this option to the servers that start now (see 'wavetank serve --help=all')"),
     row::option(option::kAnnounce, "NAME",

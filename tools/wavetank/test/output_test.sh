@@ -3,6 +3,7 @@
 # What commands write for scripts, and what they print on a terminal.
 set -euo pipefail
 program=$2
+test_ca=$(realpath "$(dirname "$0")/../../test-ca")
 folder=$(mktemp -d)
 trap '"$program" cluster kill --dir "$folder/c" >/dev/null 2>&1 || true; rm -rf "$folder"' EXIT
 cd "$folder"
@@ -27,9 +28,12 @@ on_terminal() {
     python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' \
         sh -c "stty cols $1 && exec \"\$@\"" sh "$program" "${@:2}" </dev/null | tr -d '\r' >out
 }
+free_port() {
+    python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'
+}
 start_cluster() {
     local port
-    port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')
+    port=$(free_port)
     mkdir c
     echo "cluster: 7 servers { id: 1 host: '127.0.0.1' port: $port }" >c/cluster.textproto
     ends 0 cluster start --dir c --timeout 60s
@@ -128,6 +132,19 @@ json_of_servers() {
         --results results.sqlite --json bench.json
     ends 0 bench show results.sqlite --json -
     cmp out bench.json || fail "bench show has other results"
+}
+
+hints() {
+    ends 64 client --as voter
+    grep -q "mean '--role'" err || fail "the hint is an option with another purpose"
+    ends 64 replay --record record.json
+    grep -q "mean '--compare'" err || fail "the hint is an option with another purpose"
+    printf '%s\n' 'story: "caf\xe9"' >latin.textproto
+    ends 0 check latin.textproto
+    grep -q 'not UTF-8' err || fail "the escape has no notice"
+    "$test_ca" --dir tls --cluster 7 --server 1 --client client=read+write+admin >out 2>err || fail "no certificates"
+    ends 0 cluster start --dir c --tls tls --servers 1 --port "$(free_port)" --timeout 60s
+    grep -q 'has no gateway.pem' err || fail "nothing says why there is no HTTP"
 }
 
 failures_on_a_terminal() {
