@@ -15,7 +15,7 @@ add_executable(wavetank_simulator simulator_main.cc)
 target_link_libraries(wavetank_simulator PRIVATE wavetank_tools_wavetank_simulate)
 if(wavetank_IS_TOP_LEVEL)
     # It takes single files of their layer, so that the layers of other commands need not be built.
-    add_executable(wavetank_first first_main.cc simulate/executable_options.cc simulate/inert_output.cc
+    add_executable(wavetank_first first_main.cc simulate/executable_options.cc
                    simulate/kept_failures.cc simulate/progress_line.cc
                    simulate/report_files.cc simulate/run_command.cc simulate/run_request.cc
                    simulate/run_session.cc simulate/runner_options.cc simulate/selection_options.cc)
@@ -69,7 +69,7 @@ if(wavetank_IS_TOP_LEVEL)
     add_test(NAME help_has_all_options COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/help_has_all_options.sh
              $<TARGET_FILE:wavetank> $<TARGET_FILE:chat> $<TARGET_FILE:election> $<TARGET_FILE:files>
              $<TARGET_FILE:job_queue> $<TARGET_FILE:stack>)
-    foreach(part lost_checks stripped_program json_of_files json_of_servers failures_on_a_terminal width)
+    foreach(part lost_checks stripped_program json_of_files json_of_servers hints failures_on_a_terminal width)
         add_test(NAME output_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/output_test.sh ${part} $<TARGET_FILE:wavetank>)
         set_tests_properties(output_${part} PROPERTIES TIMEOUT 300)
     endforeach()
@@ -79,7 +79,13 @@ if(wavetank_IS_TOP_LEVEL)
         set_tests_properties(short_output_${part} PROPERTIES TIMEOUT 300)
     endforeach()
     add_test(NAME output_files COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/output_files_test.py $<TARGET_FILE:wavetank>)
-    set_tests_properties(output_files PROPERTIES TIMEOUT 300)
+    add_test(NAME foreign_text COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/foreign_text_test.py $<TARGET_FILE:wavetank>)
+    add_executable(wavetank_embedded test/embedded_main.cc)
+    target_include_directories(wavetank_embedded PRIVATE include)
+    target_link_libraries(wavetank_embedded PRIVATE wavetank_tools_wavetank_cluster)
+    wavetank_compile_as(wavetank_embedded cold)
+    add_test(NAME embedded COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/embedded_test.py $<TARGET_FILE:wavetank_embedded>)
+    set_tests_properties(output_files foreign_text embedded PROPERTIES TIMEOUT 300)
     if(NOT WAVETANK_SANITIZE)  # a sanitizer cannot start under a limit for memory
         add_test(NAME surroundings COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/surroundings_test.py $<TARGET_FILE:wavetank>)
     endif()
