@@ -17,6 +17,14 @@ const char* request_words(RequestKind kind) {
     return kind == RequestKind::Transfer ? "leadership transfer" : "membership change";
 }
 
+// Only Wavetank's own core shows that.
+bool works_on(const Node& node, RequestKind kind) {
+    if (!node.capabilities().shows_core || !node.running()) return false;
+    const Raft& raft = node.replica().raft();
+    return kind == RequestKind::Transfer ? raft.transferring()
+                                         : raft.requested_members().has_value();
+}
+
 Reason plain_reason(const std::string& words) {
     return {words, words};
 }
@@ -45,7 +53,7 @@ uint64_t RequestLog::ask(uint32_t leader, RequestKind kind, std::string_view bod
                          const std::string& step) {
     Request request{.kind = kind,
                     .step = step,
-                    .obstacle = obstacle_at(leader, kind),
+                    .obstacle = {},
                     .transfers_before = world_.counts().transfers_done,
                     .receiver = world_.node(leader).id(),
                     .words = words_with_target(kind, body)};
@@ -53,8 +61,19 @@ uint64_t RequestLog::ask(uint32_t leader, RequestKind kind, std::string_view bod
         if (const auto asked = decode_members_request(body)) request.wanted.emplace(asked->members);
         request.changes_nothing = request.wanted == world_.node(leader).facts().members;
     }
-    request.number = world_.ask(leader, kind, body);
+    send(request, leader, body);
     return requests_.emplace_back(std::move(request)).number;
+}
+
+void RequestLog::send(Request& request, uint32_t leader, std::string_view body) {
+    const Node& node = world_.node(leader);
+    request.obstacle = obstacle_at(leader, request.kind);
+    request.term = node.facts().term;
+    request.members = node.facts().members;
+    request.prompt_until = world_.now() + node.options().election_timeout_min / 2;
+    const bool was_busy = works_on(node, request.kind);
+    request.number = world_.ask(leader, request.kind, body);
+    request.is_taken = !was_busy && works_on(node, request.kind);
 }
 
 void RequestLog::add_unsent_change(const std::string& step, const std::string& why) {
@@ -66,8 +85,7 @@ void RequestLog::repeat_last_transfer(uint32_t leader, std::string_view body) {
         return each.kind == RequestKind::Transfer;
     });
     CHECK(last != requests_.rend());
-    last->obstacle = obstacle_at(leader, last->kind);
-    last->number = world_.ask(leader, last->kind, body);
+    send(*last, leader, body);
 }
 
 bool RequestLog::is_done(std::size_t position) const {
@@ -83,8 +101,41 @@ bool RequestLog::is_done(std::size_t position) const {
            request.wanted == world_.committed_configuration().configuration;
 }
 
-std::optional<Reason> RequestLog::refusal_of(std::size_t position) const {
+bool RequestLog::has_begun(std::size_t position) const {
     const Request& request = requests_.at(position);
+    if (request.is_taken || is_done(position)) return true;
+    if (request.number == 0 || world_.node(0).capabilities().shows_core) return false;
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        if (world_.node(i).running() && shows_beginning(request, world_.node(i))) return true;
+    }
+    return false;
+}
+
+bool RequestLog::shows_beginning(const Request& request, const Node& node) const {
+    const ServerFacts facts = node.facts();
+    if (request.kind == RequestKind::Transfer) {
+        return world_.now() < request.prompt_until && facts.role == Role::Candidate &&
+               facts.term > request.term && !refusal_of(request);
+    }
+    if (!request.wanted || node.id() != request.receiver) return false;
+    const auto differ = [](const Configuration& a, const Configuration& b, ServerId id) {
+        return a.contains(id) != b.contains(id) || a.is_voter(id) != b.is_voter(id);
+    };
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        const ServerId id = world_.node(i).id();
+        if (differ(request.members, *request.wanted, id) &&
+            differ(request.members, facts.members, id))
+            return !refusal_of(request);
+    }
+    return false;
+}
+
+bool RequestLog::has_begun_any(RequestKind kind) const {
+    return std::ranges::any_of(
+        requests_, [kind](const Request& each) { return each.kind == kind && each.is_taken; });
+}
+
+std::optional<Reason> RequestLog::refusal_of(const Request& request) const {
     if (request.changes_nothing) return plain_reason("these were the members already");
     if (request.number == 0) return request.obstacle;
     const ClientReply* answer = world_.answer_to(request.number);

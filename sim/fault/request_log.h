@@ -36,8 +36,17 @@ class RequestLog {
     std::size_t size() const { return requests_.size(); }
     // A leader may carry out a request, and crash before it answers. So this also asks the cluster.
     bool is_done(std::size_t position) const;
+    // True if a leader is known to have begun it, whatever came of that. Another Raft shows this
+    // only by its members, or by an election that follows at once.
+    bool has_begun(std::size_t position) const;
+    // The same for any request of this kind to Wavetank's own core.
+    bool has_begun_any(RequestKind kind) const;
+    // Until then, no timeout explains an answer or an election.
+    Instant prompt_until(std::size_t position) const { return requests_.at(position).prompt_until; }
     // Why it was not carried out, if that is known.
-    std::optional<Reason> refusal_of(std::size_t position) const;
+    std::optional<Reason> refusal_of(std::size_t position) const {
+        return refusal_of(requests_.at(position));
+    }
 
     // Why the last request of a step was not carried out; nothing if it was. If a failed step
     // `depends` on such requests, then earlier ones count too, those that are still open, and
@@ -62,7 +71,15 @@ class RequestLog {
         uint64_t transfers_before = 0;
         ServerId receiver = {};
         std::string words = {};  // "the transfer to server 2"
+        // The next two are those of the receiver before the request.
+        Term term = {};
+        Configuration members = {};
+        Instant prompt_until = {};
+        bool is_taken = false;  // by Wavetank's own core
     };
+    void send(Request& request, uint32_t leader, std::string_view body);
+    bool shows_beginning(const Request& request, const Node& node) const;
+    std::optional<Reason> refusal_of(const Request& request) const;
     Reason obstacle_at(uint32_t leader, RequestKind kind) const;
     std::string unfinished(RequestKind kind) const;
     std::optional<Reason> why_not(const Request& request, bool depends) const;
