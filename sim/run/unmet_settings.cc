@@ -45,6 +45,14 @@ std::vector<bool> links_in_use(const Setup& setup, const Network& network) {
     return in_use;
 }
 
+bool has_synced(const World& world) {
+    for (uint32_t i = 0; i < world.servers(); ++i) {
+        const Drive& drive = world.node(i).drive();
+        if (drive.syncs() > 0 || drive.stalled_writes() > 0) return true;
+    }
+    return false;
+}
+
 // A library has no other sign that it ignores this setting.
 bool ignores_snapshot_entries(const Setup& setup, const World& world) {
     const Capabilities can = setup.system.can();
@@ -157,21 +165,38 @@ void add_unused(const Setup& setup, const World& world, std::vector<Unmet>* unme
     add_idle_rates(setup, world.network(), unmet);
     add_if(setup.servers == 1 && setup.network != LinkQuality(), place_of(setup, "network"),
            "one server has no links; write client_network");
-    const std::vector<bool> in_use = links_in_use(setup, world.network());
-    for (std::size_t i = 0; i < in_use.size(); ++i)
-        add_if(!in_use[i], place_of(setup, "link", i),
-               "its settings applied to no message; remove it");
-    for (uint32_t i = 0; i < world.servers(); ++i) {
-        if (world.node(i).drive().syncs() > 0 || world.node(i).drive().stalled_writes() > 0) return;
-    }
-    is_unsupported = !setup.system.empty();
     const NemesisSetup of = setup.nemesis.value_or(NemesisSetup());
-    add_if((of.stall_disk | of.slow_disk | of.lag_disk) != 0, place_of(setup, "nemesis"),
-           "no server has synced anything; remove the faults of disks");
+    is_unsupported = !setup.system.empty();
+    add_if((of.stall_disk | of.slow_disk | of.lag_disk) != 0 && !has_synced(world),
+           place_of(setup, "nemesis"), "no server has synced anything; remove the faults of disks");
+}
+
+// The recovery loses no messages, and may have links and disks of its own.
+std::vector<Unmet> unused_so_far(const Setup& setup, const World& world, bool is_recovery) {
+    std::vector<Unmet> unused;
+    const auto add_if = [&](bool is_unused, const std::string& place, const char* why,
+                            bool is_unsupported) {
+        const std::string words = place + ": " + why;
+        if (is_unused) unused.push_back({RequirementKind::OfSetting, words, words, is_unsupported});
+    };
+    add_if(ignores_snapshot_entries(setup, world), place_of(setup, "options"),
+           "the library takes no snapshots; remove snapshot_entries", true);
+    if (!setup.system.can().simulated) return unused;  // real messages do not pass this network
+    const bool is_replaced = is_recovery && setup.liveness.fast_links_and_disks;
+    const std::vector<bool> in_use = links_in_use(setup, world.network());
+    for (std::size_t i = 0; i < in_use.size(); ++i) {
+        const bool has_ended = is_recovery && without_random_faults(setup.links[i].quality) ==
+                                                  without_random_faults(setup.network);
+        add_if(!in_use[i] || is_replaced || has_ended, place_of(setup, "link", i),
+               "its settings applied to no message; remove it", false);
+    }
+    if (has_synced(world) && !is_replaced) return unused;
     add_if(setup.disk.write != DiskQuality().write || setup.disk.bytes_per_second > 0,
-           place_of(setup, "disk"), "no server has synced anything; remove the speed of the disks");
+           place_of(setup, "disk"), "no server has synced anything; remove the speed of the disks",
+           !setup.system.empty());
     add_if(!setup.disks.empty(), place_of(setup, "server_disk"),
-           "no server has synced anything; remove it");
+           "no server has synced anything; remove it", !setup.system.empty());
+    return unused;
 }
 
 }  // namespace
@@ -196,6 +221,42 @@ std::vector<Unmet> unsupported_settings(const Setup& setup) {
     return unmet;
 }
 
+std::vector<Unmet> idle_random_faults(const Setup& setup, const World& world,
+                                      const RequestLog& requests) {
+    if (!setup.has_requirements() || !setup.nemesis) return {};
+    std::vector<Unmet> idle;
+    const auto add_if = [&](bool is_idle, const char* why) {
+        const std::string words = place_of(setup, "nemesis") + ": " + why;
+        if (is_idle) idle.push_back({RequirementKind::OfSetting, words, words});
+    };
+    const NemesisSetup& nemesis = *setup.nemesis;
+    const RunCounts& counts = world.counts();
+    add_if(nemesis.change_members > 0 && counts.changes_done == 0 &&
+               !world.committed_configuration().index &&
+               !requests.has_begun_any(RequestKind::ChangeMembers),
+           "no leader has shown that it began a membership change; remove change_members");
+    add_if(nemesis.transfer > 0 && counts.transfers_done == 0 &&
+               !requests.has_begun_any(RequestKind::Transfer),
+           "no leader has shown that it began a leadership transfer; remove transfer");
+    add_if(nemesis.snapshot > 0 && setup.system.can().simulated && counts.snapshots_taken == 0,
+           "no snapshot was taken; remove snapshot");
+    add_if(nemesis.old_messages > 0 && !world.held_messages().has_released(),
+           "no message that old_messages held back has arrived; set a longer duration");
+    return idle;
+}
+
+std::vector<Unmet> unused_settings(const Setup& setup, const World& world) {
+    return setup.has_requirements() ? unused_so_far(setup, world, false) : std::vector<Unmet>();
+}
+
+void drop_used_in_recovery(const Setup& setup, const World& world, std::vector<Unmet>* unused) {
+    if (unused->empty()) return;
+    const std::vector<Unmet> still = unused_so_far(setup, world, true);
+    std::erase_if(*unused, [&](const Unmet& each) {
+        return !std::ranges::contains(still, each.why, &Unmet::why);
+    });
+}
+
 std::vector<Unmet> unmet_settings(const Setup& setup, const World& world, Findings& findings) {
     for (const MessageFault& fault : setup.message_faults) {
         const std::string why_not = fault.may_be_nobody ? "" : world.network().why_not_yet(fault);
@@ -209,20 +270,6 @@ std::vector<Unmet> unmet_settings(const Setup& setup, const World& world, Findin
         if (is_unmet) unmet.push_back({RequirementKind::OfSetting, words, words, is_unsupported});
     };
     const Capabilities can = setup.system.can();
-    const RunCounts& counts = world.counts();
-    const NemesisSetup nemesis = setup.nemesis.value_or(NemesisSetup());
-    const std::string of_nemesis = place_of(setup, "nemesis");
-    add_if(nemesis.change_members > 0 && counts.changes_done == 0 &&
-               !world.committed_configuration().index,
-           of_nemesis, "no membership change was completed; remove change_members");
-    add_if(nemesis.transfer > 0 && counts.transfers_done == 0, of_nemesis,
-           "no leadership transfer was completed; remove transfer");
-    add_if(nemesis.snapshot > 0 && can.simulated && counts.snapshots_taken == 0, of_nemesis,
-           "no snapshot was taken; remove snapshot");
-    add_if(nemesis.old_messages > 0 && !world.held_messages().has_released(), of_nemesis,
-           "no message that old_messages held back has arrived; set a longer duration");
-    add_if(ignores_snapshot_entries(setup, world), place_of(setup, "options"),
-           "the library takes no snapshots; remove snapshot_entries", true);
     const LivenessSetup& liveness = setup.liveness;
     add_if(liveness.leader_within && !can.shows_state, place_of(setup, "liveness"),
            "the servers do not show their roles; remove leader_within", true);

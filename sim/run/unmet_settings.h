@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "sim/fault/request_log.h"
 #include "sim/observe/findings.h"
 #include "sim/setup/setup.h"
 #include "sim/workload/outages.h"
@@ -27,5 +28,15 @@ std::vector<Unmet> unmet_settings(const Setup& setup, const World& world, Findin
 
 // Those of them that are known before a run, because the system ignores them.
 std::vector<Unmet> unsupported_settings(const Setup& setup);
+
+// The random faults that may act late, and have not. To be called before the recovery makes
+// requests of its own.
+std::vector<Unmet> idle_random_faults(const Setup& setup, const World& world,
+                                      const RequestLog& requests);
+
+// The settings that also hold in the recovery, and have not been used. To be called when the faults
+// end. At the end of the run, the second function removes those that the recovery has used.
+std::vector<Unmet> unused_settings(const Setup& setup, const World& world);
+void drop_used_in_recovery(const Setup& setup, const World& world, std::vector<Unmet>* unused);
 
 }  // namespace wavetank
