@@ -25,6 +25,7 @@ namespace {
 
 // Beyond this, sums of times could overflow.
 constexpr Instant kEndOfTime = Instant{} + kRunMax * 2;
+constexpr Duration kWaitForFaultsMax = seconds(60);
 
 // A patient client asks for the status of servers, and trusts a leader to step down when it must.
 Setup with_possible_clients(Setup setup) {
@@ -282,20 +283,19 @@ void Simulation::Impl::end_of_duration() {
     if (findings_.has_known(kTimelineRule)) timeline_.advance();
     if (timeline_.finished()) effects_.look();
     if (timeline_.finished() && awaits_last_disk_fault(setup_, world_)) {
-        agenda_.at(world_.now() + setup_.options.election_timeout_max, [this] { heal(); });
+        agenda_.at(world_.now() + setup_.options.election_timeout_max,
+                   [this] { end_of_measuring(); });
     } else if (timeline_.finished()) {
-        heal();
+        end_of_measuring();
     } else {
         agenda_.at(world_.now() + RecoveryCheck::kPoll, [this] { end_of_duration(); });
     }
 }
 
-void Simulation::Impl::heal() {
-    timeline_.end_of_faults();
+// The recovery then waits for the faults to which steps have given a time, unless that is far off.
+void Simulation::Impl::end_of_measuring() {
     const bool can_serve = questions_.clients_can_be_served();
-    if (!can_serve) clients_.stop_counting_answers();
     const bool is_calm = can_serve && faults_.ongoing().begun_after(0).empty();
-    effects_.end_of_faults(is_calm);
     if (const auto period = setup_.liveness.throughput_period; period && setup_.oracles) {
         const ThroughputRun run{.rate = setup_.workload.rate,
                                 .period = *period,
@@ -305,12 +305,22 @@ void Simulation::Impl::heal() {
                                 .is_owed = setup_.liveness.owed && !setup_.beyond_limit};
         judge_throughput(clients_.history(), run, findings_);
     }
-    meter_.stop(can_serve ? nullptr : effects_.cut_short());
-    faults_are_over_ = true;
+    meter_.stop(can_serve ? nullptr : effects_.unfinished());
     if (nemesis_) nemesis_->stop();
+    const Instant end = effects_.end_of_required_faults(world_.now() + kWaitForFaultsMax);
+    if (!setup_.has_requirements() || end <= world_.now()) return heal();
+    agenda_.at(end, [this] { heal(); });
+}
+
+void Simulation::Impl::heal() {
+    timeline_.end_of_faults();
+    if (!questions_.clients_can_be_served()) clients_.stop_counting_answers();
+    effects_.end_of_faults();
+    faults_are_over_ = true;
     if (setup_.oracles) judge_.on_conditions(false);
     answered_ = clients_.counts().ok;
     unmet_settings_ = unmet_settings(setup_, world_, findings_);
+    unused_settings_ = unused_settings(setup_, world_);
     if (!setup_.liveness.owed && !setup_.beyond_limit) {
         phase_ = Phase::Over;
         return;
@@ -329,6 +339,19 @@ void Simulation::Impl::heal() {
     }
     phase_ = Phase::Recovery;
     recovery_.begin();
+}
+
+// What follows is asked for by the recovery, and not by a step or the nemesis.
+void Simulation::Impl::end_of_own_requests() {
+    effects_.stop();
+    unmet_settings_.append_range(idle_random_faults(setup_, world_, faults_.requests()));
+}
+
+void Simulation::Impl::count_recovery() {
+    if (!faults_are_over_) return;
+    if (!until_operator_) end_of_own_requests();
+    drop_used_in_recovery(setup_, world_, &unused_settings_);
+    unmet_settings_.append_range(unused_settings_);
 }
 
 void Simulation::Impl::end_recovery(std::optional<RecoveryCheck::Stall> stall) {
@@ -365,6 +388,7 @@ uint64_t Simulation::events() const {
     return impl_->world().counts().events;
 }
 RunRecord Simulation::finish() {
+    impl_->count_recovery();
     return impl_->finish();
 }
 

@@ -24,6 +24,8 @@ class Simulation::Impl {
     Impl(const Setup& setup, uint64_t seed, const RunOptions& options);
 
     bool step();
+    // To be called once, before `finish`.
+    void count_recovery();
     RunRecord finish();
 
     World& world() { return world_; }
@@ -48,7 +50,9 @@ class Simulation::Impl {
     WAVETANK_RARE void look_at_load();
     WAVETANK_RARE void cut_short(const std::string& why);
     void end_of_duration();
+    void end_of_measuring();
     void heal();
+    void end_of_own_requests();
     void end_recovery(std::optional<RecoveryCheck::Stall> stall);
     void fail_liveness(RecoveryCheck::Stall stall);
     WAVETANK_RARE void give_up(const std::string& why);
@@ -91,8 +95,9 @@ class Simulation::Impl {
     RecoveryCheck recovery_{{setup_, seed_, world_, agenda_, faults_, clients_, questions_,
                              operator_, findings_,
                              [this] {
-                                 if (!until_operator_) until_operator_ = figures();
-                                 effects_.stop();
+                                 if (until_operator_) return;
+                                 until_operator_ = figures();
+                                 end_of_own_requests();
                              },
                              [this] { timeline_.end_all_watches(); },
                              [this](auto stall) { end_recovery(std::move(stall)); }}};
@@ -105,7 +110,8 @@ class Simulation::Impl {
     StormWatch storm_watch_;
     SlowWork slow_work_{setup_.options.election_timeout_min};  // while a step waits
     NemesisTime nemesis_time_;
-    std::vector<Unmet> unmet_settings_;  // known when the faults end
+    std::vector<Unmet> unmet_settings_;
+    std::vector<Unmet> unused_settings_;  // when the faults ended
 
     Phase phase_ = Phase::Faults;
     bool faults_are_over_ = false;

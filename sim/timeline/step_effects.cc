@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/server/session_command.h"
 #include "sim/fault/targets.h"
 #include "sim/timeline/conditions.h"
 #include "sim/timeline/step_causes.h"
@@ -29,6 +30,18 @@ enum class AskedOfStep : uint8_t { ItsEffect, ItsSpan, ItsTarget };
 Requirements::Key key_of(const Step& step, AskedOfStep part) {
     return {RequirementKind::OfStep,
             uint64_t{step.written->number} * 3 + static_cast<uint8_t>(part)};
+}
+
+// Also if it is still among the outgoing voters.
+bool is_left_out(const Configuration& members, ServerId id) {
+    return !std::ranges::contains(members.voters(), id) &&
+           !std::ranges::contains(members.learners(), id);
+}
+
+// Earlier rounds of a repeat have had their time.
+bool needs_its_span(const Step& step) {
+    return !step.may_be_idle &&
+           std::ranges::none_of(step.rounds, [](uint32_t round) { return round > 1; });
 }
 
 std::string note_on(const Step& step, const std::string& why) {
@@ -93,8 +106,8 @@ struct StepEffects::SignOf {
     Sign operator()(const TransferLeadership&) const { return Sign::Transfers; }
     Sign operator()(const TakeSnapshot&) const { return Sign::Snapshots; }
     Sign operator()(const ReplaceServer&) const { return Sign::Replacements; }
-    Sign operator()(const StartCampaign&) const { return Sign::Leadership; }
-    Sign operator()(const Invoke&) const { return Sign::Answers; }
+    Sign operator()(const StartCampaign&) const { return Sign::Elections; }
+    Sign operator()(const Invoke&) const { return Sign::Commands; }
     Sign operator()(const among<Pause, ChangeClock> auto&) const { return Sign::Uptime; }
     Sign operator()(const Partition&) const { return Sign::Messages; }
     Sign operator()(const StallDisk&) const { return Sign::Writes; }
@@ -129,14 +142,14 @@ const char* StepEffects::words_without(Sign sign) {
             return "nothing was written to these disks in that time";
         case Sign::DiskErrors:
             return "no server got an error from its disk, or found damage";
-        case Sign::Leadership:
-            return "none of these servers won the election; to depose a leader, write transfer";
-        case Sign::Answers:
-            return "no write was answered before the recovery";
+        case Sign::Elections:
+            return "none of these servers began an election; to depose a leader, write transfer";
+        case Sign::Commands:
+            return "no write was answered, and no leader has shown one in its log";
         case Sign::Changes:
-            return "these members were not committed";
+            return "no leader has shown that it began this change";
         case Sign::Transfers:
-            return "no leadership transfer was completed";
+            return "no leader has shown that it began this transfer";
         case Sign::Snapshots:
             return "no snapshot was taken";
         case Sign::None:
@@ -148,24 +161,29 @@ const char* StepEffects::words_without(Sign sign) {
 
 uint64_t StepEffects::count(Sign sign, const OngoingFaults::Place& place,
                             const RunCounts& counts) const {
+    if (sign == Sign::Released) return world_.held_messages().released({place.from, place.to});
+    const Node& node = world_.node(place.from);
     switch (sign) {
         case Sign::Uptime:
-            return static_cast<uint64_t>(world_.node(place.from).uptime().nanos);
-        case Sign::Released:
-            return world_.held_messages().released({place.from, place.to});
+            return static_cast<uint64_t>(node.uptime().nanos);
         case Sign::DiskErrors:
-            return world_.node(place.from).drive().errors();
-        case Sign::Leadership:
-            return awaits_election() && current_leader(world_) == place.from ? 1 : 0;
+            return node.drive().errors();
+        case Sign::Commands:
+            return node.running() ? node.facts().last.value() : 0;
         case Sign::Snapshots:
             return counts.snapshots_taken;
-        case Sign::Replacements:
-            return counts.servers_replaced;
+        case Sign::Replacements: {  // each begins with a removal
+            const std::optional<uint32_t> leader = current_leader(world_);
+            const bool is_removed =
+                leader && is_left_out(world_.node(*leader).facts().members, node.id());
+            return counts.servers_replaced + (is_removed ? 1 : 0);
+        }
         case Sign::Messages:  // these two: see FaultProbes
         case Sign::Writes:
         case Sign::Changes:  // these two: see RequestLog
         case Sign::Transfers:
-        case Sign::Answers:  // the client closes the entry
+        case Sign::Elections:
+        case Sign::Released:
         case Sign::None:
             break;
     }
@@ -175,6 +193,7 @@ uint64_t StepEffects::count(Sign sign, const OngoingFaults::Place& place,
 void StepEffects::before_action(const Step& step, bool is_denied) {
     look();
     entry_ = nullptr;
+    commands_.clear();
     if (!step.written) return;
     last_fault_ = ongoing_.last_number();
     requests_before_ = requests_.size();
@@ -188,6 +207,11 @@ void StepEffects::before_action(const Step& step, bool is_denied) {
     entry_ = &world_.requirements().enter(key_of(step, AskedOfStep::ItsEffect), nullptr,
                                           [&] { return note_on(step, words_without(sign)); });
     if (is_denied) entry_->meet();
+}
+
+void StepEffects::on_invoke(const std::string& command) {
+    if (world_.node(0).capabilities().shows_core && commands_.size() < kRequestsKept)
+        commands_.insert(command);
 }
 
 void StepEffects::after_action(const Step& step, const std::vector<uint32_t>& servers,
@@ -211,70 +235,146 @@ void StepEffects::after_action(const Step& step, const std::vector<uint32_t>& se
         watched.counts[place] = count(sign, place, counts_);
     };
     if (sign == Sign::Changes || sign == Sign::Transfers) {
-        if (requests_.size() > requests_before_) watched.requests.push_back(requests_before_);
-    } else if (sign == Sign::Leadership) {
-        campaigns_end_ = world_.now() + world_.node(0).options().election_timeout_max;
-        for (const uint32_t position : servers) add({.from = position});
-    } else if (sign > Sign::Leadership) {
+        if (requests_.size() == requests_before_) return;
+        watched.requests.push_back(
+            {requests_before_, requests_.refusal_of(requests_before_).has_value()});
+        watched.until = requests_.prompt_until(requests_before_);
+    } else if (sign == Sign::Elections) {
+        for (const uint32_t position : servers) {
+            const Node& node = world_.node(position);
+            if (!node.running()) continue;
+            const Duration timeout = node.options().election_timeout_max;
+            watched.until = std::max(watched.until, world_.now() + timeout);
+            watched.campaigns[position] = {node.facts().term};
+        }
+    } else if (sign == Sign::Commands) {  // an answer makes the client meet the entry
+        if (commands_.empty()) return;
+        watched.commands.merge(commands_);
+        watched.until = Instant::never();
+        for (uint32_t position = 0; position < world_.servers(); ++position)
+            add({.from = position});
+    } else if (sign == Sign::Snapshots) {
         add({});
     } else if (sign == Sign::Released) {
         for (const OngoingFaults::Fault& fault : faults) add(fault.place);
-    } else if (!probes_.watch(last_fault_, *entry_) && sign != Sign::Messages) {
+    } else if (sign == Sign::Replacements ||
+               (!probes_.watch(last_fault_, *entry_) && sign != Sign::Messages)) {
         for (const uint32_t position : servers) add({.from = position});
     }
+    watch_until_ = std::max(watch_until_, watched.until);
+}
+
+// Another Raft may show no work at all. But if it refuses a request late, it has given it up.
+bool StepEffects::has_acted(Asked& request) const {
+    if (requests_.has_begun(request.position)) return true;
+    if (world_.node(0).capabilities().shows_core || !requests_.refusal_of(request.position))
+        return false;
+    request.is_refused_at_once |= world_.now() < requests_.prompt_until(request.position);
+    return !request.is_refused_at_once;
+}
+
+// A pre-vote counts, too, unless the server then only goes on following the leader of its term.
+bool StepEffects::has_campaigned(Watched& watched) const {
+    const bool is_over = world_.now() >= watched.until;
+    for (auto each = watched.campaigns.begin(); each != watched.campaigns.end();) {
+        auto& [position, campaign] = *each;
+        const Node& node = world_.node(position);
+        const bool is_in_term = node.running() && node.facts().term == campaign.term;
+        campaign.has_asked |= !is_over && node.running() && node.facts().role != Role::Follower;
+        if (campaign.has_asked && (!is_in_term || is_over || !current_leader(world_))) return true;
+        const bool follows_again = campaign.has_asked && node.known_leader();
+        each = is_over || follows_again ? watched.campaigns.erase(each) : std::next(each);
+    }
+    return false;
+}
+
+// True if a leader has appended one of its commands since the last call.
+bool StepEffects::has_appended(Watched& watched) const {
+    for (auto& [place, seen] : watched.counts) {
+        const Node& node = world_.node(place.from);
+        uint64_t index = std::exchange(seen, count(Sign::Commands, place, world_.counts()));
+        if (index >= seen || !node.facts().leads()) continue;
+        const Log& log = node.replica().raft().log();
+        while (++index <= seen) {
+            if (!log.in_memory(LogIndex(index))) continue;
+            const auto command =
+                decode_session_command(log.entry_at(LogIndex(index)).payload.bytes());
+            if (command && watched.commands.contains(command->body)) return true;
+        }
+    }
+    return false;
 }
 
 void StepEffects::look_at(Watched& watched) const {
     // Of many rounds, the first may be under way while the others are refused.
     if (watched.requests.size() > kRequestsKept)
         watched.requests.erase(watched.requests.begin() + 1);
-    for (const std::size_t request : watched.requests) {
-        if (requests_.is_done(request)) watched.entry->meet();
+    for (Asked& request : watched.requests) {
+        if (has_acted(request)) watched.entry->meet();
     }
+    if (watched.sign == Sign::Commands) {
+        if (has_appended(watched)) watched.entry->meet();
+        return;
+    }
+    if (has_campaigned(watched)) watched.entry->meet();
     for (const auto& [place, before] : watched.counts) {
         if (count(watched.sign, place, world_.counts()) > before) watched.entry->meet();
     }
-    if (watched.sign == Sign::Leadership && !awaits_election()) watched.counts.clear();
 }
 
 void StepEffects::look() {
     probes_.look();
+    watch_until_ = {};
     for (auto each = open_.begin(); each != open_.end();) {
         Watched& watched = each->second;
         look_at(watched);
         const bool is_over =
-            watched.entry->is_met || (watched.counts.empty() && watched.requests.empty());
+            watched.entry->is_met ||
+            (watched.counts.empty() && watched.requests.empty() && watched.campaigns.empty());
+        if (!is_over) watch_until_ = std::max(watch_until_, watched.until);
         each = is_over ? open_.erase(each) : std::next(each);
     }
-    if (open_.empty()) campaigns_end_ = {};
 }
 
-void StepEffects::give_up(Sign first) {
+void StepEffects::stop() {
     look();
-    std::erase_if(open_, [&](const auto& each) {
-        const Watched& watched = each.second;
-        if (watched.sign < first) return false;
-        for (const std::size_t request : watched.requests) {
-            if (const std::optional<Reason> why = requests_.refusal_of(request))
+    for (const auto& [number, watched] : std::exchange(open_, {})) {
+        for (const Asked& request : watched.requests) {
+            if (const std::optional<Reason> why = requests_.refusal_of(request.position))
                 watched.entry->why = note_on(*watched.step, why->words);
         }
-        return true;
-    });
+    }
+    watch_until_ = {};
 }
 
-void StepEffects::end_of_faults(bool can_serve) {
-    if (!can_serve) give_up(Sign::Leadership);
-    const auto goes_on = [&](const OngoingFaults::Fault& fault) {
-        return ongoing_.is_ongoing(fault);
-    };
-    std::erase_if(timed_, [&](const auto& each) {
-        return each.second.end <= world_.now() || std::ranges::none_of(each.second.faults, goes_on);
-    });
+bool StepEffects::goes_on(const Timed& timed) const {
+    return timed.end > world_.now() &&
+           std::ranges::any_of(timed.faults, [this](const OngoingFaults::Fault& fault) {
+               return ongoing_.is_ongoing(fault);
+           });
+}
+
+Instant StepEffects::end_of_required_faults(Instant limit) const {
+    Instant last;
+    for (const auto& [number, timed] : timed_) {
+        if (timed.end <= limit && needs_its_span(*timed.step) && goes_on(timed))
+            last = std::max(last, timed.end);
+    }
+    return last;
+}
+
+const Step* StepEffects::unfinished() const {
+    for (const auto& [number, timed] : timed_) {
+        if (goes_on(timed)) return timed.step;
+    }
+    return nullptr;
+}
+
+void StepEffects::end_of_faults() {
+    look();
     for (const auto& [number, timed] : timed_) {
         const Step& step = *timed.step;
-        // Earlier rounds of a repeat have had their time.
-        const auto is_later = [](uint32_t round) { return round > 1; };
-        if (step.may_be_idle || std::ranges::any_of(step.rounds, is_later)) continue;
+        if (!needs_its_span(step) || !goes_on(timed)) continue;
         world_.requirements().enter(key_of(step, AskedOfStep::ItsSpan), nullptr, [&] {
             return fmt::format(
                 "{}: the recovery ended this fault before its {} were over; set a longer duration",

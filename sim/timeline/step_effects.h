@@ -1,12 +1,14 @@
-// Enters a requirement for each action of a file's steps, and meets each when it has had
-// an effect. A cut link on which nothing is sent has none, and neither has a refused request. Each
-// kind has a count that grows with its effect. This only reads, so a run is the same without it.
+// Enters a requirement for each action of a file's steps, and meets each when it has acted, also
+// without success or only in the recovery. A campaign that loses has acted. A cut link on which
+// nothing is sent has not, and neither has a request that is refused at once. Most kinds have a
+// count that grows with their effect. This only reads, so a run is the same without it.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,17 +39,18 @@ class StepEffects {
     void before_action(const Step& step, bool is_denied);
     // That of the present action; null if it has none.
     Requirements::Entry* entry() const { return entry_; }
+    // The present action makes a client write this.
+    void on_invoke(const std::string& command);
     // `missed`: see Faults::allowed_problem.
     void after_action(const Step& step, const std::vector<uint32_t>& servers,
                       const std::string& missed);
-    // To be called after each event in which a fault may have ended, or awaits_election().
+    // To be called after each event in which a fault may have ended, or while is_watching().
     void look();
-    bool awaits_election() const { return world_.now() < campaigns_end_; }
-    // To be called before the recovery ends the faults. Unless the cluster `can_serve` already,
-    // a request that is done later has needed the recovery, and does not count.
-    void end_of_faults(bool can_serve);
+    bool is_watching() const { return world_.now() < watch_until_; }
+    // To be called before the recovery ends the faults.
+    void end_of_faults();
     // To be called before the recovery makes requests of its own. Nothing counts afterwards.
-    void stop() { give_up(Sign::None); }
+    void stop();
 
     // When the last fault that a step has given a time ends or has ended; zero if there is none.
     Instant end_of_timed_faults() const {
@@ -55,8 +58,10 @@ class StepEffects {
         for (const auto& [number, timed] : timed_) last = std::max(last, timed.end);
         return last;
     }
-    // A step whose fault was ended before the time that it names; null if there is none.
-    const Step* cut_short() const { return timed_.empty() ? nullptr : timed_.begin()->second.step; }
+    // The same for those that must have their whole time, go on now, and end no later than `limit`.
+    Instant end_of_required_faults(Instant limit) const;
+    // A step whose fault goes on, and has not had the time that it names; null if there is none.
+    const Step* unfinished() const;
 
  private:
     enum class Sign : uint8_t {
@@ -67,19 +72,30 @@ class StepEffects {
         Writes,
         DiskErrors,
         // Those of requests.
-        Leadership,
-        Answers,
+        Elections,
+        Commands,
         Changes,
         Transfers,
         Snapshots,
         Replacements
     };
+    struct Asked {
+        std::size_t position;  // in the RequestLog
+        bool is_refused_at_once = false;
+    };
+    struct Campaign {
+        Term term;  // before it
+        bool has_asked = false;
+    };
     struct Watched {
         const Step* step = nullptr;
         Sign sign = Sign::Uptime;
         Requirements::Entry* entry = nullptr;
-        std::vector<std::size_t> requests = {};                // positions in the RequestLog
+        std::vector<Asked> requests = {};
         std::map<OngoingFaults::Place, uint64_t> counts = {};  // before the action
+        std::set<std::string, std::less<>> commands = {};
+        std::map<uint32_t, Campaign> campaigns = {};  // by position
+        Instant until = {};                           // so long, it must see each event
     };
     struct Timed {
         const Step* step;
@@ -88,8 +104,10 @@ class StepEffects {
     };
     struct SignOf;
     void look_at(Watched& watched) const;
-    // Effects with this sign or a later one no longer count.
-    void give_up(Sign first);
+    bool has_acted(Asked& request) const;
+    bool has_campaigned(Watched& watched) const;
+    bool has_appended(Watched& watched) const;
+    bool goes_on(const Timed& timed) const;
     static const char* words_without(Sign sign);
     uint64_t count(Sign sign, const OngoingFaults::Place& place, const RunCounts& counts) const;
 
@@ -101,7 +119,8 @@ class StepEffects {
     std::size_t requests_before_ = 0;
     RunCounts counts_;
     Requirements::Entry* entry_ = nullptr;
-    Instant campaigns_end_;
+    std::set<std::string, std::less<>> commands_;  // of the present action
+    Instant watch_until_;
     std::map<uint32_t, Watched> open_;  // these two: by WrittenStep::number
     std::map<uint32_t, Timed> timed_;
 };

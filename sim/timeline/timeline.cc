@@ -366,11 +366,11 @@ void Timeline::end_watches(const std::function<bool(const Watch&)>& ends, bool i
 void Timeline::look() {
     Campaigns& campaigns = parts_.faults.campaigns();
     if (campaigns.under_way()) campaigns.look();
-    if (parts_.effects.awaits_election()) parts_.effects.look();
+    if (parts_.effects.is_watching()) parts_.effects.look();
     if (checks_.looks()) checks_.look();
     watches_.remove_if([&](Watch& watch) { return !check(watch); });
     is_watching_ = !watches_.empty() || campaigns.under_way() || checks_.looks() ||
-                   parts_.effects.awaits_election();
+                   parts_.effects.is_watching();
 }
 
 void Timeline::on_conditions() {
@@ -529,6 +529,7 @@ void Timeline::carry_out(const Invoke& invoke, const Step& step) {
             invoke.key ? call_of({KvFunction::Put, *invoke.key, invoke.value.value_or("")})
                        : parts_.clients.extra_command(fmt::format("t{}", i % 8),
                                                       fmt::format("{}.{}", position_of(step), i));
+        parts_.effects.on_invoke(command.body);
         const Client::Extra operation{command, first, invoke.stick, parts_.effects.entry()};
         if (!invoke.concurrent) {
             parts_.clients.invoke_in_turn(operation);

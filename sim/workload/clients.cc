@@ -328,7 +328,8 @@ void Client::carry_out(const Extra& operation, bool counted) {
     if (operation.keeps_alive && counted) --owner_.counts_.open;
     attempt_.answered = operation.keeps_alive
                             ? probe_keep_alive()
-                            : carry_out(operation.command, counted, now(), operation.entry);
+                            : carry_out(operation.command, counted, now(), nullptr);
+    if (attempt_.answered && operation.entry != nullptr) operation.entry->meet();
 }
 
 // "The session has expired" is an answer, too.

@@ -192,11 +192,40 @@ TEST(AllFaults, HeldMessagesActOnlyIfTheyArrive) {
     EXPECT_THAT(result_of_seeds(setup_of_text(random), 1), HasSubstr("old_messages held back"));
 }
 
+TEST(AllFaults, ActAlsoWithoutSuccess) {
+    const std::string no_recovery = "liveness { owed: false }";
+    const std::string cases[] = {
+        "| campaign { @3 }; when { server { @3 is: CANDIDATE } } within: '50ms' crash { @3 }",
+        kBusy + "crash { @2 }; transfer { to { servers: 2 } }",
+        kBusy + "transfer { to { servers: 2 } }; crash { @* }",
+        "servers: 4 members { voters: [1, 2, 3] }" + no_recovery + kBusy +
+            "pause { @4 }; change_members { add { servers: 4 } }",
+        no_recovery + kBusy + "crash { target { servers: [2, 3] } }; invoke { stick: true @1 }",
+        no_recovery + kBusy + "lose_disk { @3 }; replace_server { @3 }; when { voters: 2 } " +
+            "within: '1s' crash { @* }",
+        kBusy + "crash { @* }; invoke {}",
+        kBusy + "stall_disk { @3 }; take_snapshot { @3 }"};
+    for (const std::string& file : cases) {
+        const RunRecord record = run_shorthand(file + "; after: '1s' wait {}");
+        EXPECT_EQ(outcome_of(record), "pass") << file;
+        EXPECT_THAT(unmet_in(record), Not(Contains(HasSubstr("had no effect")))) << file;
+    }
+}
+
+TEST(AllFaults, TheRecoveryWaitsForTheirTime) {
+    for (const char* fault : {"crash { @3 restart_after: '5s' }", "pause { @3 resume_after: '5s' }",
+                              "partition { shape: ISOLATE @3 heal_after: '5s' }"}) {
+        const RunRecord record = run_shorthand(kBusy + fault);
+        EXPECT_THAT(unmet_in(record), IsEmpty()) << fault;
+        EXPECT_GT(record.ended, Instant{} + seconds(5)) << fault;
+        EXPECT_LT(run_shorthand(kBusy + "may_be_idle: true " + fault).ended, record.ended);
+    }
+}
+
 TEST(AllFaults, OneThatTheRecoveryEndsEarlyIsNamed) {
-    const std::string crash = kBusy + "crash { @3 restart_after: '1s' }; ";
+    const std::string crash = kBusy + "crash { @3 restart_after: '1h' }; ";
     EXPECT_THAT(unmet_in(run_shorthand(crash + "after: '900ms' wait {}")),
-                ElementsAre(HasSubstr("before its 1s")));
-    EXPECT_THAT(unmet_in(run_shorthand(crash + "after: '1s' wait {}")), IsEmpty());
+                ElementsAre(HasSubstr("the recovery ended this fault")));
     EXPECT_THAT(unmet_in(run_shorthand(crash + "restart { @3 }")), IsEmpty());
 }
 

@@ -91,6 +91,15 @@ TEST(IdleFaults, TheResultNamesWhatChanceHasLeftOut) {
                       Not(Contains(StartsWith("line 3: link")))));
 }
 
+TEST(IdleFaults, ALinkMayBeUsedOnlyInTheRecovery) {
+    const std::string link = R"(link { from: 2 quality { latency { constant: "9ms" } } }
+                                step { crash { target { servers: 2 } } })";
+    const auto is_unused = Contains(HasSubstr("applied to no message"));
+    EXPECT_THAT(unmet_in(run_with(link)), Not(is_unused));
+    EXPECT_THAT(unmet_in(run_with(link + "liveness { owed: false }")), is_unused);
+    EXPECT_THAT(unmet_in(run_with(link + "liveness { fast_links_and_disks: true }")), is_unused);
+}
+
 TEST(IdleFaults, ALibraryDoesNotLoseRandomFaultsInSilence) {
     wavetank::Setup some = setup_of_text("nemesis { crash: 1 transfer: 1 crash_at_writes: 9 }");
     some.system.library = "other.so";

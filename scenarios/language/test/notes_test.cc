@@ -70,8 +70,10 @@ TEST(Notes, NameWhatNoSeedHasTested) {
          "were down"},
         {kCalm + "pause { @3 }; after: '1s' resume { @3 }; when { server { @3 is: CAUGHT_UP } }",
          "at once"},
-        {kBusy + "campaign { @2 }; after: '1s' transfer { to { servers: 2 } }", "won the election"},
-        {kBusy + kTwoDown + "invoke {}; after: '1s' wait {}", "no write was answered"},
+        {kBusy + "campaign { @2 }; after: '1s' transfer { to { servers: 2 } }",
+         "began an election"},
+        {"liveness { owed: false }" + kBusy + "crash { @* }; invoke {}; after: '1s' wait {}",
+         "no write was answered"},
         {kBusy +
              "change_members { remove { servers: 3 } }; change_members { remove { servers: 2 } }",
          "not finished"},
