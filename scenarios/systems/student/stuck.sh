@@ -20,6 +20,7 @@ retry_loop() {
     ends 1 "${run[@]}"
     unwrap
     says 'without progress: server 1 repeats Piece\{0\}, and server 3 answers Piece\{0\}'
+    says '\(event [0-9]{1,5}\)' # a short trial without the delay is enough
     # Only a failure that is not known is confirmed without the delay.
     ends 0 "${run[@]}" --known-failure 'liveness: the members did not become equal within 20s: 1 behind' --json result.json
     grep -Eq '"events": ?[0-9]{1,5}\b' result.json || fail 'the loop was not delayed'
@@ -31,7 +32,10 @@ retry_loop() {
     ends 1 run --swarm --seeds 1..30 --jobs 1 --details --system "$systems/libstudent_that_keeps_leading.so"
     is_silent_on 'without progress'
 
-    RETRIES='echo' ends 2 "${run[@]}" && unwrap && says 'a retry loop has ended the run early'
+    for many in echo beats; do
+        RETRIES=$many ends 1 "${run[@]}" && unwrap && says 'liveness: .*without progress'
+    done
+    RETRIES=flood ends 2 "${run[@]}" && unwrap && says 'a retry loop has ended the run early'
     RETRIES=timer ends 0 "${run[@]}"
     RETRIES=pieces ends 0 "${run[@]}"
     RETRIES=data ends 0 "${run[@]}"

@@ -2,6 +2,8 @@
  * at once after each answer. The variable RETRIES says what it waits for:
  *   nothing   it asks for ever
  *   echo      it asks for ever, and each answer makes it ask twice until many are under way
+ *   flood     it asks for ever, and after a while adds a megabyte each time
+ *   beats     it asks for ever, and begins that again at each message of a leader
  *   timer     correct: the twelfth second
  *   pieces    correct: 60,000 pieces, whose descriptions have their numbers
  *   data      correct: 20,000 pieces that all have the same description */
@@ -21,6 +23,8 @@ typedef struct {
     uint32_t pieces;
     int is_asking, is_served;
 } asking_server;
+
+static char padding[1 << 20];
 
 static int waits_for(const char* what) {
     const char* chosen = getenv("RETRIES");
@@ -50,8 +54,10 @@ void wavetank_wake(void* me) {
 void wavetank_receive(void* me, uint32_t from, wt_bytes bytes) {
     asking_server* s = me;
     wt_host* host = s->raft.host;
+    if (bytes.size == sizeof padding) return;
     if (bytes.size != sizeof s->pieces) {
         if (s->is_served) raft_receive(me, from, bytes);
+        if (!s->is_served && waits_for("beats")) wt_send(host, 1, &s->pieces, sizeof s->pieces);
         return;
     }
     if (host->id == 1) {
@@ -59,6 +65,7 @@ void wavetank_receive(void* me, uint32_t from, wt_bytes bytes) {
         return;
     }
     if (++s->pieces < 64 && waits_for("echo")) wt_send(host, from, &s->pieces, sizeof s->pieces);
+    if (s->pieces > 6000 && waits_for("flood")) wt_send(host, from, padding, sizeof padding);
     s->is_served = (waits_for("timer") && wt_now(host) - s->began > 12000000000) ||
                    (waits_for("pieces") && s->pieces == 60000) ||
                    (waits_for("data") && s->pieces == 20000);
@@ -67,7 +74,7 @@ void wavetank_receive(void* me, uint32_t from, wt_bytes bytes) {
 
 void wavetank_describe(void* me, wt_bytes bytes, char* text, size_t size) {
     uint32_t piece = 0;
-    if (bytes.size != sizeof piece) {
+    if (bytes.size != sizeof piece && bytes.size != sizeof padding) {
         raft_describe(me, bytes, text, size);
         return;
     }

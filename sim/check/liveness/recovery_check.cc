@@ -70,12 +70,7 @@ void RecoveryCheck::poll() {
         entered_ = began_ + setup_.workload.request_timeout;
     }
     slow_work_.follow(world_, world_.now());
-    loops_.follow(!is_hard_);
-    if (world_.now() >= deadline() && loops_.has_delayed() && !is_known(stall())) {
-        // The delay may be the cause, so the phase gets its time again on the scenario's own links.
-        loops_.stop_delaying();
-        entered_ = world_.now();
-    }
+    follow_loops();
     if (has_failed()) return parts_.on_end(failure());
     if (loops_.outgrows_delay() && !loops_.words().empty()) {
         Stall found = with_what_repeats(stall());
@@ -96,6 +91,18 @@ void RecoveryCheck::poll() {
     const Duration pause = std::max(kPoll, setup_.options.election_timeout_min / 40);
     const Instant end = is_late_ ? Instant::never() : deadline();
     parts_.agenda.at(std::min(world_.now() + pause, end), [this] { poll(); });
+}
+
+// The delay of a loop may be why the phase is late, so that gets its time again on the scenario's
+// own links. If the loop outlasts its trial, the limit counts from the loop's beginning instead.
+void RecoveryCheck::follow_loops() {
+    loops_.follow(!is_hard_);
+    if (const std::optional<Instant> since = loops_.end_trial()) {
+        entered_ = std::max(entered_before_trial_, *since);
+    } else if (world_.now() >= deadline() && loops_.has_delayed() && !is_known(stall())) {
+        loops_.begin_trial(written_bytes(clients_.history()));
+        entered_before_trial_ = std::exchange(entered_, world_.now());
+    }
 }
 
 bool RecoveryCheck::has_failed() {

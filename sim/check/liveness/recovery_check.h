@@ -88,6 +88,7 @@ class RecoveryCheck {
     // False if it is not due, or cannot be tested.
     bool begin_bare_majority();
     void poll();
+    void follow_loops();
     Instant deadline(Duration least = {}) const;
     bool has_failed();
     bool upgrade_next_member();
@@ -121,6 +122,7 @@ class RecoveryCheck {
     Instant began_;
     Instant repaired_;  // slow disks have finished the writes that began before the recovery
     Instant entered_;   // the limit of the phase counts from here
+    Instant entered_before_trial_;  // see follow_loops
     Duration phase_time_;
     bool is_hard_ = false;
     bool is_late_ = false;

@@ -67,8 +67,7 @@ bool SlowWork::catches_up(const Node& node, Reached& most) const {
     return found;
 }
 
-// An estimate of the size of a log or a snapshot that has all writes.
-static uint64_t written_bytes(const History& history) {
+uint64_t written_bytes(const History& history) {
     uint64_t bytes = 0;
     for (const Operation& each : history.operations()) {
         if (!each.command.read_only()) bytes += each.command.body.size() + kMessageHeadBytes;

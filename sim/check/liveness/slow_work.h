@@ -59,6 +59,9 @@ class SlowWork {
     LogIndex wanted_;               // the end of the log that every server should get
 };
 
+// An estimate of the size of a log or a snapshot that has all writes.
+uint64_t written_bytes(const History& history);
+
 // True if the time stands still, but the servers have so many pieces of data that copying them can
 // take these events. Then a loop cannot be told from work that ends.
 bool data_explains(const StormWatch::Alarm& alarm, const World& world, const History& history);

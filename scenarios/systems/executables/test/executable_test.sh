@@ -37,6 +37,7 @@ part_example() {
 }
 
 part_bugs() {
+    ends_in_a_loop
     server forgetful '/fdatasync(log_file)/d'
     ends 1 run power_cuts.textproto --seeds 1..10 -j 1 --stop-on-failure --exec "./forgetful $words"
     says "loses writes to 'log'"
@@ -151,6 +152,13 @@ part_features() {
         step { fail_disk { target { servers: 1 } write: true mend_after: "100ms" } }' >failing.textproto
     ends 0 replay failing.textproto --seed 1 --narrate all --exec "./probing $words"
     says 'after an error of its disk'
+}
+
+# A follower refuses all entries, and gets them again at once. TCP joins ever more of these messages.
+ends_in_a_loop() {
+    server refusing 's/if (request.term < current_term || !matches) {/if (now_ms() > 0) {/'
+    ends 1 run calm.textproto --set duration=0s --set clients.may_be_unanswered=true --seed 1 --exec "./refusing $words"
+    says 'liveness: .*without progress'
 }
 
 part_patterns() {
