@@ -329,8 +329,11 @@ void wavetank_deadlock(void* server, char* text, size_t size);
  *
  * WT_MAY_EXPLAIN_FAILURE: a failure of the run shows the reason, too.
  * WT_VOIDS_FAILURE: the simulation may have caused a failure, so that becomes UNKNOWN.
- * WT_UNMET: the scenario asks for it, so a file is UNKNOWN if all of its runs say this. */
-enum { WT_MAY_EXPLAIN_FAILURE = 1, WT_VOIDS_FAILURE = 2, WT_UNMET = 3 };
+ * WT_UNMET: the scenario asks for it, so a file is UNKNOWN if all of its runs say this.
+ * WT_DOUBTS_STATE: a state that was shown may have been half changed. A failure that rests on the
+ * shown states becomes UNKNOWN, and harm to clients or state machines does not. A run without such
+ * a failure does not show this check. */
+enum { WT_MAY_EXPLAIN_FAILURE = 1, WT_VOIDS_FAILURE = 2, WT_UNMET = 3, WT_DOUBTS_STATE = 4 };
 typedef struct wt_check {
     const char* what;
     const char* missing_because; /* NULL: it was checked */

@@ -38,6 +38,9 @@ func init() {
 				for time.Sleep(time.Millisecond); habit == "unlocks"; time.Sleep(time.Millisecond) {
 					s.syncUnlocked()
 				}
+				if habit == "takes_back" {
+					s.takeBack()
+				}
 				if os.Getenv("OWNER") != "" {
 					s.own()
 				}
@@ -75,6 +78,22 @@ func (s *server) own() {
 	for {
 		<-jobs
 		s.change()
+	}
+}
+
+// A leader shows an entry between two jobs, and removes it again. With SENDS, it has acted on that entry.
+func (s *server) takeBack() {
+	s.terms = []uint64{1, 1}
+	for job := 1; ; job++ {
+		time.Sleep(10 * time.Millisecond)
+		s.host.Log("awake")
+		if s.state.Last = 1; job == 40 {
+			s.state.Last = 2
+		}
+		if s.host.ID == 1 && (job != 40 || os.Getenv("SENDS") != "") {
+			s.state.Role = wavetank.Leader
+			s.host.Send(2, nil)
+		}
 	}
 }
 

@@ -60,6 +60,9 @@ NO_CONNECTION=yes WRITER=groups gives appends 0 && is_silent_on 'kept a mutex'
 { sed '/^disk/d' calm.textproto && echo 'step { at: "400ms" expect { metric: TERM min: 1 } }'; } >shown.textproto
 gives rests 0 shown
 
+CONTENDED='' NO_CONNECTION=yes gives takes_back 2 without_syncs && says 'only half changed'
+CONTENDED='' NO_CONNECTION=yes SENDS=yes gives takes_back 1 without_syncs && says 'leader append-only'
+
 gives look_asks 0
 LOCKS=yes gives appends 0
 LOCKS=yes gives leads 1 && says 'election safety'

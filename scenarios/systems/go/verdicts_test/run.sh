@@ -32,10 +32,11 @@ step { at: "290ms" expect { metric: TERM min: 2 } }
 END
 gives() { HABIT=$1 ends "$2" run calm.textproto --system ./mine.so --seed 1 --check-determinism; }
 
-for habit in atomic select goto yield bounded bounded_with_break foreign_loop goroutines mutexes locked; do
+for habit in atomic select goto yield bounded bounded_with_break foreign_loop goroutines mutexes locked pool look_fails look_exits; do
     gives $habit 0
     BUG=yes gives $habit 1 && says 'election safety'
 done
+STAYS_HALF=yes gives look_fails 1 && says 'has a gap in its log'
 gives endless 1 && says 'hang' && says 'wait .main.go:[0-9]+'
 echo 'story: "x" clients { count: 0 } duration: "2s" liveness { owed: false }' >long.textproto
 HABIT=endless_with_call ends 2 run long.textproto --system ./mine.so --seed 1
@@ -53,6 +54,15 @@ for habit in nobody logger listener; do
     gives $habit 2 && says 'no single mutex or goroutine'
     LOOK_LOCKS=yes gives $habit 2 && says 'no single mutex or goroutine'
 done
+# A change that spans two jobs looks like a wrong state, until the server acts on it.
+for habit in jobs late_win; do
+    gives $habit 2 && says 'before the server acted' && says 'only half changed'
+done
+gives jobs_that_send 1 && says 'election safety'
+# Such a doubt excuses no harm: each server applies the commands of its own clients.
+echo 'story: "x" clients { count: 9 } duration: "1s" liveness { owed: false } step { stop_clients {} }
+    step { at: "70ms" start_clients {} }' >harm.textproto
+HABIT=late_win ends 1 run harm.textproto --system ./mine.so --seed 1 && says 'state machine safety'
 
 gives remembers 2 && says 'two runs of seed 1 differ'
 gives registers 2 && says 'registers a name in a global table'

@@ -14,6 +14,9 @@ var virtualRandState uint64
 //go:linkname virtualPeek sync.virtualPeek
 var virtualPeek func(lock *sync.Mutex)
 
+//go:linkname virtualIsCritical runtime.virtualIsCritical
+func virtualIsCritical() bool
+
 // The parts of a State that have owners.
 type ownedParts struct {
 	term, last, commit uint64
@@ -53,6 +56,9 @@ var unlockedAfterPeek *sync.Mutex
 // Returns whether the state has changed since the kit last saw it. The running goroutine is about to unlock `unlocks`,
 // if that is not nil. A peek has no effect on the run: Look locks nothing, and is left where it would have to wait.
 func (h *Host) peek(unlocks *sync.Mutex) (hasChanged bool) {
+	if virtualIsCritical() { // a panic of Look could not be recovered
+		return false
+	}
 	before, random := h.owners.lastSeen, virtualRandState
 	h.owners.lastSeen.isKnown = false
 	// A copy from Watch, or the answer of a goroutine, does not show who has changed it.
@@ -77,10 +83,15 @@ func leavePeekIfLocked(lock *sync.Mutex) {
 	}
 }
 
+// To be called before anything that ends the run. A peek sees half-changed states, so it is never a reason for that.
+func leavePeek() {
+	if virtualPeek != nil {
+		panic("a peek has no effect")
+	}
+}
+
 // A method of the adapter is about to wait for something other than a mutex.
 func (h *Host) noteWaitOfInspection() {
 	h.lookWaits = h.lookWaits || inspection.method == "Look"
-	if virtualPeek != nil {
-		panic("a peek does not wait")
-	}
+	leavePeek()
 }

@@ -66,6 +66,7 @@ func addRemark(new remark, mark string) {
 
 // Ends the run as UNKNOWN.
 func giveUp(reason string) {
+	leavePeek()
 	tell("wavetank cannot go on: " + reason + "\n")
 	syscall.Exit(1)
 }
@@ -107,7 +108,7 @@ func wavetank_checks(checks **C.shown_check) C.size_t {
 			own = append(own, remark{Check: check})
 		}
 	}
-	own = append(append(append(own, remarks...), checksOfHoldUps()...), checksOfLastState()...)
+	own = append(append(append(own, remarks...), checksOfHoldUps()...), checksOfStates()...)
 	for _, memory := range shownChecks {
 		C.free(memory)
 	}

@@ -115,7 +115,9 @@ func (h *Host) carryOutForDescriptor(c *systemCall) int {
 		c.number, c.args[3] = syscall.SYS_ACCEPT4, syscall.SOCK_NONBLOCK
 		return h.machine.open(h.perform(c), descriptor{isSocket: true})
 	case syscall.SYS_WRITE, syscall.SYS_PWRITE64, syscall.SYS_FTRUNCATE, syscall.SYS_WRITEV, syscall.SYS_PWRITEV:
-		directory.hasWritten = directory.hasWritten || !d.isSocket
+		if directory.hasWritten = directory.hasWritten || !d.isSocket; d.isSocket {
+			h.noteDeed()
+		}
 		if !d.isSocket && (c.number == syscall.SYS_WRITE || c.number == syscall.SYS_PWRITE64) {
 			result := h.perform(c)
 			h.machine.hasDiskError = h.machine.hasDiskError || 0 <= result && result < c.integer(2) // the disk is full

@@ -22,6 +22,7 @@ func init() { virtualExit, virtualOnPanic = onExit, onPanic }
 
 // log.Fatal has written its reason to the trace, which a sweep does not have.
 func onExit(code int) {
+	leavePeek()
 	h := Own()
 	h.restIfStopped()
 	words := "the server calls os.Exit(" + strconv.Itoa(code) + ")"
@@ -57,7 +58,19 @@ func tell(text string) { _, _ = syscall.Write(syscall.Stderr, []byte(text)) }
 // Fail ends the run as failed, because the server has broken a rule that its adapter checks. `what` continues
 // "server 2 ...". Look and Entry may call it, too.
 func (h *Host) Fail(what string) {
+	leavePeek()
+	if _, watches := h.server.(Watcher); h.isInspected && inspection.method == "Look" && !watches && !JudgeDuringSyncs {
+		inspection.failure = what // showState knows whether the state is whole
+		panic(what)
+	}
+	h.failUnlessInDoubt(what, h.isInspected)
+}
+
+func (h *Host) failUnlessInDoubt(what string, restsOnState bool) {
 	h.waitUnlessEntry(true)
+	if restsOnState && lastDoubt != "" {
+		giveUp("server " + strconv.Itoa(h.ID) + " " + what + ", but " + lastDoubt + bothReadings)
+	}
 	watchGlobals()
 	tell("broken rule: tester\nserver " + strconv.Itoa(h.ID) + " " + what + "\n")
 	syscall.Exit(1)

@@ -2,10 +2,7 @@
 // may be half changed is not judged, and a busy server gets the chance to show a whole one after each sync.
 package wavetank
 
-import (
-	"strconv"
-	"sync"
-)
+import "sync"
 
 // JudgeDuringSyncs declares that Look and Entry fit together at any time, for example because they show only what is
 // saved. Wavetank then judges more states.
@@ -17,19 +14,6 @@ func (h *Host) mayBeHalfChanged(hasChanged bool) bool {
 	h.owners.beginLook(hasChanged)
 	isLocked, isBusy := h.markClaimsBesideSync(hasChanged), h.hasBusyOwner()
 	return isLocked || isBusy || h.lockedSyncs > 0 || len(h.holdUps.held) > 0 && !(watches && ShowsOnlyApplied)
-}
-
-// The server of the last turn, if it has shown a state of which the kit cannot tell whether it is whole. Otherwise 0.
-var unsureServer int
-
-// A broken rule ends the run at once, so the last state is the likeliest cause of a wrong failure.
-func checksOfLastState() []remark {
-	if unsureServer == 0 {
-		return nil
-	}
-	return []remark{doubtOf(Check{"that the last state was whole", "no single mutex or goroutine of server " +
-		strconv.Itoa(unsureServer) + " owns its state, and a goroutine has waited after it took part in a change. " +
-		"Copy the state and the log in the method Watch, and set wavetank.JudgeDuringSyncs (docs/go.md)"})}
 }
 
 // Watch sees no half change.

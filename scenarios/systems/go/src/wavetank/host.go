@@ -154,6 +154,7 @@ type Host struct {
 	hiddenUntil int64                     // it needs a turn then, so that its state shows again
 	holdUps     holdUps
 	owners      owners
+	ends        endsOfChanges
 }
 
 func (h *Host) name(file string) *C.char {
@@ -191,6 +192,7 @@ func (h *Host) check(result C.int) {
 // Send sends a message. It may be lost, late, repeated or out of order.
 func (h *Host) Send(to int, message []byte) {
 	h.wait()
+	h.noteDeed()
 	C.wt_send(h.quick(), C.uint32_t(to), pointer(message), C.size_t(len(message)))
 }
 
@@ -249,6 +251,9 @@ func (h *Host) awaitSync(token uint64) bool {
 	h.lockedSyncs += locked
 	succeeded := awaitKit(done)
 	h.lockedSyncs -= locked
+	if r := h.runningRoutine(); r != nil {
+		r.isAway, r.wasAway = true, true
+	}
 	h.wait()
 	copy(h.syncedAt[1:], h.syncedAt[:])
 	h.syncedAt[0] = turnTime
@@ -265,6 +270,7 @@ func (h *Host) Apply(index uint64, command []byte) []byte {
 		h.applySlowly(virtualCallers())
 	}
 	h.wait()
+	h.noteDeed()
 	return copied(C.wt_apply(h.host, C.uint64_t(index), pointer(command), C.size_t(len(command))))
 }
 
@@ -284,6 +290,7 @@ func (h *Host) Load(index uint64, state []byte) {
 // server was not asked. So every server may answer RequestOf(command) when it applies a command.
 func (h *Host) Reply(request uint64, reply []byte) {
 	h.wait()
+	h.noteDeed()
 	C.reply_with(h.host, C.uint64_t(request), pointer(reply), C.size_t(len(reply)))
 }
 

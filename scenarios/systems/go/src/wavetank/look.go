@@ -24,6 +24,7 @@ func (h *Host) showState() {
 	before := *h.state
 	wasShown := before.role&C.WT_HALF_CHANGED == 0
 	before.role &^= C.WT_HALF_CHANGED
+	inspection.failure = ""
 	lockThread()
 	problem := h.inspect("Look", func() { h.show(h.server.Look()) })
 	unlockThread()
@@ -33,19 +34,26 @@ func (h *Host) showState() {
 	now := h.state
 	hasNewRole := before.term != now.term || before.role != now.role
 	h.hurryHoldUps(hasNewRole)
+	mayGoOn := h.mayGoOnWithChange()
 	isUnsure := h.noteLook([parts]bool{termAndRole: hasNewRole, lastIndex: before.last != now.last,
 		commitIndex: before.commit != now.commit}, wasShown)
 	mayBeHalfChanged := h.mayBeHalfChanged(before != *now) || problem == needsMutex
 	if h.panickedLooks++; problem == "" || problem == needsMutex {
 		h.panickedLooks = 0
 	}
+	if inspection.failure != "" && (!mayBeHalfChanged || h.panickedLooks > panickedLooksMax) {
+		if mayGoOn || isUnsure {
+			lastDoubt = wordsOfOpenChange(h.ID)
+		}
+		h.failUnlessInDoubt(inspection.failure, true)
+	}
 	if h.panickedLooks > 0 && !mayBeHalfChanged || h.panickedLooks > panickedLooksMax {
 		giveUp(problem)
 	}
 	if mayBeHalfChanged && now.role != C.WT_NOT_KNOWN_YET {
 		now.role |= C.WT_HALF_CHANGED
-	} else if isUnsure {
-		unsureServer = h.ID
+	} else {
+		h.noteJudgedState(mayGoOn, isUnsure)
 	}
 }
 
@@ -83,6 +91,7 @@ var inspection struct {
 	server     *Host
 	lent       *uint64 // a mutex, as one word
 	beforeLoan uint64
+	failure    string // with which Look has called Fail
 }
 
 // Returns what is wrong if the method has panicked. Requires a locked thread, as at the beginning of a call from C.

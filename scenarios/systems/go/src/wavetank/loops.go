@@ -89,6 +89,7 @@ func (l *Loop) countLockedRest(h *Host) {
 }
 
 func (h *Host) failForLoop() {
+	leavePeek()
 	var stack [8]uintptr
 	watchGlobals()
 	tell("broken rule: hang\nserver " + strconv.Itoa(h.ID) + " is in a loop that does not end, in " +

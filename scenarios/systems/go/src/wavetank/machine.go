@@ -77,6 +77,9 @@ type runDirectory struct {
 	asksForHoldUps, hasPlaceForHoldUps bool
 	firstPassed                        map[uint64]uint64 // see countPlace
 	usualPlaces                        int64
+
+	openWins  []win // these two: see unended_changes.go
+	takenBack string
 }
 
 var (

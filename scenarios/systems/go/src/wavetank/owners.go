@@ -37,6 +37,9 @@ type routine struct {
 	isBetween    bool        // it waits only so that Wavetank can look
 	unseenJobs   int         // that it has finished while the state was hidden
 
+	waitTurn        uint64 // in which its present wait began
+	isAway, wasAway bool   // that wait is in the middle of a job; the same for the last one that outlasted its turn
+
 	place, home [3]uintptr // of its present wait, and of the last one that is known to be outside of a change
 	isUnsure    bool       // it has taken part in a change, and has not returned home yet
 	isAuthor    bool       // it has made that change itself, without a mutex that may be an owner
@@ -119,14 +122,18 @@ func noteWait(cases, depth int) {
 		return
 	}
 	h.noteAuthor(r)
+	if r.waitTurn != calls {
+		r.waitTurn, r.wasAway = calls, r.isAway
+	}
 	if r.awaited = nil; r.isInKit {
+		r.isAway = r.wasAway
 		return
 	}
 	r.cases, r.depth, r.place = cases, depth, virtualCallers()
 	if cases > 0 && (r.leastDepth == 0 || depth < r.leastDepth) {
 		r.leastDepth = depth
 	}
-	if r.hidesSince == 0 {
+	if r.isAway = cases < 2 && !h.awaitsWork(r); r.hidesSince == 0 {
 		return
 	}
 	if !h.awaitsWork(r) {
@@ -366,6 +373,15 @@ func (h *Host) waitsFor(since, patience int64) bool {
 func (o *owners) isOwningMutex(lock *sync.Mutex) bool {
 	mutex := o.mutexOf(lock)
 	return mutex != nil && o.isOwner(&mutex.ownership)
+}
+
+func (o *owners) hasOwningMutex() bool {
+	for i := range o.mutexes {
+		if o.isOwner(&o.mutexes[i].ownership) {
+			return true
+		}
+	}
+	return false
 }
 
 func (h *Host) hasBusyOwner() (isBusy bool) {

@@ -46,6 +46,7 @@ const (
 // CompareAndSet has found another value.
 func (h *Host) Answer(request uint64, value []byte, ok bool) {
 	h.wait()
+	h.noteDeed()
 	var reply C.wt_bytes
 	if ok { // also an empty value needs an address
 		reply.data, reply.size = pointer(append(value[:len(value):len(value)], 0)), C.size_t(len(value))

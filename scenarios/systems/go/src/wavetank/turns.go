@@ -182,7 +182,7 @@ func (h *Host) call(what func()) {
 	checkWaiters()
 	// So that what a library does only once in a process does not change the rest of a run.
 	virtualSeed(runSeed + calls<<32)
-	unsureServer = 0
+	lastDoubt = ""
 	current, h.whole, h.hiddenUntil = h, nil, never
 	h.switchHoldUps()
 	h.switchOwners()
