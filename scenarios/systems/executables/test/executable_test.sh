@@ -154,11 +154,14 @@ part_features() {
     says 'after an error of its disk'
 }
 
-# A follower refuses all entries, and gets them again at once. TCP joins ever more of these messages.
+# One follower refuses an entry, and gets it again at once. TCP joins ever more of these messages.
 ends_in_a_loop() {
-    server refusing 's/if (request.term < current_term || !matches) {/if (now_ms() > 0) {/'
-    ends 1 run calm.textproto --set duration=0s --set clients.may_be_unanswered=true --seed 1 --exec "./refusing $words"
-    says 'liveness: .*without progress'
+    server refusing 's/request.term < current_term || !matches/& || (id == leader % 3 + 1 \&\& batch \&\& strstr(batch, "odd"))/'
+    echo 'story: "x" clients { count: 1 } duration: "0s" liveness { stuck_after: "3s" }
+        step { when { operations_ok: 5 } invoke { key: "odd" value: "odd" } may_be_idle: true }' >odd.textproto
+    ends 1 run odd.textproto --seed 1 --exec "./refusing $words"
+    tr -s '\n ' ' ' <out >line && mv line out
+    says '\(event [0-9]{1,5}\): .*without progress'
 }
 
 part_patterns() {
