@@ -37,6 +37,7 @@ part_example() {
 }
 
 part_bugs() {
+    ends_in_a_loop
     server forgetful '/fdatasync(log_file)/d'
     ends 1 run power_cuts.textproto --seeds 1..10 -j 1 --stop-on-failure --exec "./forgetful $words"
     says "loses writes to 'log'"
@@ -151,6 +152,16 @@ part_features() {
         step { fail_disk { target { servers: 1 } write: true mend_after: "100ms" } }' >failing.textproto
     ends 0 replay failing.textproto --seed 1 --narrate all --exec "./probing $words"
     says 'after an error of its disk'
+}
+
+# One follower refuses an entry, and gets it again at once. TCP joins ever more of these messages.
+ends_in_a_loop() {
+    server refusing 's/request.term < current_term || !matches/& || (id == leader % 3 + 1 \&\& batch \&\& strstr(batch, "odd"))/'
+    echo 'story: "x" clients { count: 1 } duration: "0s" liveness { stuck_after: "3s" }
+        step { when { operations_ok: 5 } invoke { key: "odd" value: "odd" } may_be_idle: true }' >odd.textproto
+    ends 1 run odd.textproto --seed 1 --exec "./refusing $words"
+    tr -s '\n ' ' ' <out >line && mv line out
+    says '\(event [0-9]{1,5}\): .*without progress'
 }
 
 part_patterns() {
