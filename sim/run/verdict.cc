@@ -18,6 +18,18 @@
 namespace wavetank {
 namespace {
 
+// True if a half-changed state can explain it. The other rules judge what servers do.
+bool rests_on_shown_states(const Finding& finding) {
+    constexpr std::string_view kOfDeeds[] = {
+        kAcknowledgedWrites,  kApplicationRule, kCrashRule, kEqualityRule, kExactlyOnce,
+        kLinearizabilityRule, kOutcomeTruth,    kReadIndex, kReplies,      kSessionRules,
+        kTesterRule,          kLimitRule};
+    // This rule is checked both for what servers show as committed, and for what they apply.
+    if (finding.oracle == kStateMachineSafety) return finding.site.starts_with("library_state/");
+    return kind_of(finding.oracle) != RuleKind::Liveness &&
+           !std::ranges::contains(kOfDeeds, finding.oracle);
+}
+
 // Adds what the library says about its own checks (wavetank_checks). That may turn a failure into
 // Unknown.
 void add_check_of_library(const wt_check& own, RunRecord* record) {
@@ -28,12 +40,18 @@ void add_check_of_library(const wt_check& own, RunRecord* record) {
         return record->unmet.push_back({RequirementKind::OfCheck, check.what,
                                         check.what + ": " + check.missing_because, true});
     }
+    const auto is_sure = [](const Finding& each) {
+        return each.verdict() == Verdict::Fail && !rests_on_shown_states(each);
+    };
+    if (own.effect == WT_DOUBTS_STATE &&
+        (record->verdict() != Verdict::Fail || std::ranges::any_of(record->findings, is_sure)))
+        return;
     if (std::ranges::count(record->checks, check) == 0) record->checks.push_back(check);
     if (because == nullptr || record->verdict() != Verdict::Fail) return;
     if (own.effect == WT_MAY_EXPLAIN_FAILURE) {
         Finding& failure = record->findings.front();
         failure.facts.push_back({"note", check.missing_because, failure.event});
-    } else if (own.effect == WT_VOIDS_FAILURE) {
+    } else if (own.effect == WT_VOIDS_FAILURE || own.effect == WT_DOUBTS_STATE) {
         const Finding failure = record->findings.front();
         std::erase_if(record->findings,
                       [](const Finding& each) { return each.verdict() == Verdict::Fail; });

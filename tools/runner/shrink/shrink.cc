@@ -285,6 +285,10 @@ std::optional<FailingScenario> with_steps(Trials& trials, const FailingScenario&
         const bool has_own_steps = !setup->timeline.empty();
         for (Step& step : steps) {
             step.independent = has_own_steps;
+            // The recovery has not waited for the end of a random fault.
+            const Duration span = planned_span_of(step.action.value()).value_or(Duration());
+            step.may_be_idle = setup->has_requirements() && span > Duration() &&
+                               step.at.value() + span > duration;
             setup->timeline.push_back(std::move(step));
         }
         setup->nemesis.reset();
