@@ -153,19 +153,12 @@ void Shrinking::shrink() {
     weaken(mutators, kDoubt);
 }
 
-std::string quoted(const std::string& text) {
-    constexpr std::size_t kShownMax = 60;
-    if (text.size() <= kShownMax) return '"' + text + '"';
-    return '"' + text.substr(0, kShownMax / 2) + "..." + text.substr(text.size() - kShownMax / 2) +
-           "\" (" + std::to_string(text.size()) + " bytes)";
-}
-
 std::string result_words(const KvOperation& operation) {
     if (operation.outcome != OperationOutcome::Ok) return "outcome unknown";
     if (!operation.result_known) return "done";
     switch (operation.command.function) {
         case KvFunction::Get:
-            return operation.result.ok ? "returned " + quoted(operation.result.value)
+            return operation.result.ok ? "returned " + quoted_value(operation.result.value)
                                        : "found no key";
         case KvFunction::CompareAndSet:
             return operation.result.ok ? "stored" : "did not match";
@@ -183,17 +176,17 @@ std::string operation_words(const KvOperation& operation) {
     std::string words = "client " + std::to_string(operation.client.value()) + " #" +
                         std::to_string(operation.number) + "  " + name_of(command.function);
     if (command.function == KvFunction::CompareAndSet) {
-        words += " " + quoted(command.expected) + " ->";
+        words += " " + quoted_value(command.expected) + " ->";
     }
     if (command.function != KvFunction::Get && command.function != KvFunction::Delete) {
-        words += " " + quoted(command.value);
+        words += " " + quoted_value(command.value);
     }
     const bool open = operation.completed == UINT64_MAX;
     // Recorded histories of other systems may have an order but no times.
     const bool timed = operation.invoked_at != Instant{} || operation.completed_at != Instant{};
-    const std::string from =
-        timed ? to_string(operation.invoked_at) : "event " + std::to_string(operation.invoked + 1);
-    const std::string to = timed ? to_string(operation.completed_at)
+    const std::string from = timed ? to_string(operation.invoked_at) + " s"
+                                   : "event " + std::to_string(operation.invoked + 1);
+    const std::string to = timed ? to_string(operation.completed_at) + " s"
                                  : "event " + std::to_string(operation.completed + 1);
     return words + "  [" + from + ", " + (open ? "open" : to) + "]  " + result_words(operation);
 }
@@ -261,7 +254,7 @@ std::string possible_values(const ValueTable& values, const std::vector<ValueId>
 
 std::string tell(const Counterexample& found, const std::string& key,
                  const std::vector<KvOperation>& history, std::size_t blamed) {
-    std::string words = "key " + quoted(key) + ": " + operation_words(history[blamed]);
+    std::string words = "key " + quoted_value(key) + ": " + operation_words(history[blamed]);
     words += found.possible_values.empty()
                  ? ", which no order of the operations explains\n"
                  : ", but the value could only be " + found.possible_values + "\n";

@@ -144,11 +144,21 @@ bool ValueTable::continues(ValueId value, ValueId suffix, ValueId whole) const {
 std::string ValueTable::describe(ValueId value) const {
     if (value == kAbsent) return "absent";
     if (value == kOther) return "a value that nobody observes";
-    const std::string_view all = bytes(value);
-    if (all.size() <= kShownMax) return '"' + std::string(all) + '"';
-    return '"' + std::string(all.substr(0, kShownMax / 2)) + "..." +
-           std::string(all.substr(all.size() - kShownMax / 2)) + "\" (" +
-           std::to_string(all.size()) + " bytes)";
+    return quoted_value(bytes(value));
+}
+
+std::string quoted_value(std::string_view value) {
+    constexpr std::string_view kPadding = "________";
+    std::string shown;
+    std::string_view rest = value;
+    for (std::size_t at = 0; (at = rest.find(kPadding)) != std::string_view::npos;) {
+        shown.append(rest.substr(0, at)).append("_...");
+        rest.remove_prefix(std::min(rest.size(), rest.find_first_not_of('_', at)));
+    }
+    shown += rest;
+    if (shown.size() > kShownMax) shown.replace(kShownMax / 2, shown.size() - kShownMax, "...");
+    return '"' + shown +
+           (shown == value ? "\"" : "\" (" + std::to_string(value.size()) + " bytes)");
 }
 
 std::size_t ValueTable::memory_bytes() const {

@@ -21,6 +21,9 @@ constexpr ValueId kAbsent = 0;            // the key does not exist
 constexpr ValueId kOther = 1;             // the key exists, with a value that no operation asks for
 constexpr ValueId kNoValue = UINT32_MAX;  // the result of an operation that is not possible
 
+// In quotes. A long value is shortened, first by its padding, and then has its size.
+std::string quoted_value(std::string_view value);
+
 class ValueTable {
  public:
     ValueTable();

@@ -51,6 +51,14 @@ TEST(Linearizability, StaleRead) {
     EXPECT_THAT(report.evidence, Not(HasSubstr("#4")));  // #4 comes after the illegal read
 }
 
+TEST(Linearizability, ShortensThePaddingOfAValue) {
+    HistoryWriter h;
+    h.ok(h.put(1, "1.1" + std::string(57, '_')));
+    h.ok(h.get(2), "1.1" + std::string(20, '_'));
+    EXPECT_THAT(check(h).evidence,
+                HasSubstr(R"("1.1_..." (23 bytes), but the value could only be "1.1_..." (60)"));
+}
+
 // Two reads observe two writes in the wrong order: first the new value, then the old one.
 TEST(Linearizability, ReadsGoBackInTime) {
     HistoryWriter h;
