@@ -39,15 +39,40 @@ std::vector<KvOperation> kv_operations(const std::vector<Operation>& operations)
     return all;
 }
 
+namespace {
+
+// The position in the history from which the write is known to have changed its key: its
+// completion, or that of the first read which has returned its value. UINT64_MAX if there is none.
+uint64_t known_to_be_done(const std::vector<Operation>& history, const Operation& write,
+                          const std::vector<std::size_t>& shown) {
+    const std::optional<KvCommand> command = decode_kv_command(write.command.body);
+    if (!command || command->function == KvFunction::Get) return UINT64_MAX;
+    if (write.outcome == OperationOutcome::Ok) {
+        const std::optional<KvResult> result = decode_kv_result(write.result);
+        return result && result->ok ? write.completed : UINT64_MAX;
+    }
+    uint64_t first = UINT64_MAX;
+    for (const std::size_t place : shown) {
+        const Operation& read = history[place];
+        if (read.outcome != OperationOutcome::Ok || read.completed < write.invoked) continue;
+        const std::optional<KvResult> result = decode_kv_result(read.result);
+        if (result && !result->value.empty() && result->value == command->value)
+            first = std::min(first, read.completed);
+    }
+    return write.outcome == OperationOutcome::Info ? first : UINT64_MAX;
+}
+
+}  // namespace
+
 const Operation* missed_write(const std::vector<Operation>& history, std::size_t wrong,
                               const std::vector<std::size_t>& shown) {
     const Operation* last = nullptr;
+    uint64_t last_end = 0;
     for (const std::size_t place : shown) {
-        const Operation& write = history[place];
-        const bool done =
-            write.outcome == OperationOutcome::Ok && write.completed < history[wrong].invoked;
-        if (!done || write.command.read_only()) continue;
-        if (last == nullptr || write.completed > last->completed) last = &write;
+        const uint64_t end = known_to_be_done(history, history[place], shown);
+        if (end >= history[wrong].invoked || end < last_end) continue;
+        last = &history[place];
+        last_end = end;
     }
     return last;
 }
@@ -56,7 +81,9 @@ std::string short_value(std::string_view value) {
     constexpr std::size_t kShown = 20;
     if (value.empty()) return "\"\"";
     if (value.size() <= 2 * kShown) return std::string(value);
-    return fmt::format("{}... ({} bytes)", value.substr(0, kShown), value.size());
+    // The workload pads its values with underscores.
+    const std::size_t shown = std::min(kShown, value.find_last_not_of('_') + 2);
+    return fmt::format("{}... ({} bytes)", value.substr(0, shown), value.size());
 }
 
 std::string words_of_command(std::string_view body) {
