@@ -76,7 +76,9 @@ void Outline::on_event(const TraceEvent& event) {
     std::string words = printable(is_leader ? event.gist : event.words);
     if (event.server) words = fmt::format("server {} {}", event.server.value(), words);
     const bool is_new_step = event.kind == TraceKind::Step;
-    if (!items_.empty() && items_.back().event == event.number && !is_new_step && !is_leader) {
+    // A fault of the recovery needs a line of its own, or it would be cut off.
+    const bool stands_alone = is_new_step || is_leader || (recovers_ && !event.concerned.empty());
+    if (!items_.empty() && items_.back().event == event.number && !stands_alone) {
         // What a step does takes the place of its text.
         Item& item = items_.back();
         if (!item.label.empty()) {

@@ -103,6 +103,11 @@ std::string path_word(const std::string& path) {
     return shell_quoted(path.size() > 1 && path[0] == '-' ? "./" + path : path);
 }
 
+std::string folder_of_commands() {
+    std::error_code none;
+    return first_line_of(std::filesystem::current_path(none).string());
+}
+
 std::string replay_command_line(const Session& session, const RunEntry& entry) {
     return command_line("replay", session, entry);
 }
@@ -190,9 +195,13 @@ std::string reproduction_guide(const Session& session, const RunEntry& entry) {
         if (next.command == again) continue;
         out += fmt::format("\n# {}:\n{}\n", next.purpose, next.command);
     }
-    if (!has_digest(entry.record) || !session.real_runs.empty()) return out;
-    return out + fmt::format("\n# Is it still the same to the last event?\n{} --digest {}\n",
-                             replay_command_line(session, entry), digest_text(entry.record.digest));
+    const std::string folder =
+        fmt::format("\n# Run these in the folder {}\n", folder_of_commands());
+    if (!has_digest(entry.record) || !session.real_runs.empty()) return out + folder;
+    return out +
+           fmt::format("\n# Is it still the same to the last event?\n{} --digest {}\n",
+                       replay_command_line(session, entry), digest_text(entry.record.digest)) +
+           folder;
 }
 
 }  // namespace wavetank

@@ -12,6 +12,10 @@ namespace wavetank {
 // A path as a word of a command: quoted for a shell, and not to be taken for an option.
 std::string path_word(const std::string& path);
 
+// The folder to which the paths of these commands are relative, on one line. A file that has
+// commands must name it.
+std::string folder_of_commands();
+
 // A command that runs the same scenario and seed again, with the same verdict. For example
 // "wavetank run scenarios/x.textproto --seed 7".
 std::string reproduction_command(const Session& session, const RunEntry& entry);

@@ -201,7 +201,7 @@ void add_hunted(pugi::xml_node root, const Session& session, const Overview& hun
     }
     for (const FailedSeeds& failed : row.failed) {
         pugi::xml_node problem = add_test("hunt: " + failed.cause).append_child("failure");
-        set(problem, "message", failed.oracle + ": " + failed.message);
+        set(problem, "message", failed.finding());
         set(problem, "type", failed.oracle);
         std::string text = failure_lines({failed});
         const auto cause = std::ranges::find(hunt.causes, failed.cause, &Overview::CauseRow::key);

@@ -90,7 +90,13 @@ std::vector<Overview::ScenarioRow> scenario_rows(const Session& session) {
 
 }  // namespace
 
-void FailedSeeds::add(uint64_t seed) {
+std::string FailedSeeds::finding() const {
+    if (!messages_differ) return fmt::format("{}: {}", oracle, message);
+    return fmt::format("{}: in seed {}: {}", oracle, seeds[0], message);
+}
+
+void FailedSeeds::add(uint64_t seed, std::string_view its_message) {
+    messages_differ |= first_line_of(its_message) != message;
     const bool is_complete = seeds.size() == runs++;
     const bool is_next = runs > 1 && seed - seeds[seeds.size() - 1] == 1;
     if (is_complete && (is_next || seeds.text().size() < kSeedsColumns)) seeds.add(seed, seed);
@@ -106,8 +112,8 @@ std::vector<FailedSeeds> failed_seeds_of(const Session& session) {
         const bool follows = follows_known(record);
         const auto [place, is_new] = places.try_emplace(
             {record.scenario, entry.file, record.verdict(), cause, follows}, all.size());
+        const Finding* finding = main_finding(record);
         if (is_new) {
-            const Finding* finding = main_finding(record);
             all.push_back({.scenario = record.scenario,
                            .file = entry.file,
                            .verdict = record.verdict(),
@@ -116,7 +122,7 @@ std::vector<FailedSeeds> failed_seeds_of(const Session& session) {
                            .message = finding == nullptr ? "" : first_line_of(finding->message),
                            .follows_known = follows});
         }
-        all[place->second].add(record.seed);
+        all[place->second].add(record.seed, finding == nullptr ? "" : finding->message);
     }
     std::ranges::stable_sort(all, {}, [](const FailedSeeds& failed) {
         return std::pair(failed.verdict, failed.follows_known);
@@ -126,10 +132,9 @@ std::vector<FailedSeeds> failed_seeds_of(const Session& session) {
 
 std::string words_of(const FailedSeeds& failed) {
     const uint64_t more = failed.runs - failed.seeds.size();
-    return fmt::format("{} {}{}{}: {}: {}", failed.runs == 1 ? "seed" : "seeds",
-                       failed.seeds.text(), more == 0 ? "" : fmt::format(" and {} more", more),
-                       failed.follows_known ? ", after a known failure" : "", failed.oracle,
-                       failed.message);
+    return fmt::format("{} {}{}{}: {}", failed.runs == 1 ? "seed" : "seeds", failed.seeds.text(),
+                       more == 0 ? "" : fmt::format(" and {} more", more),
+                       failed.follows_known ? ", after a known failure" : "", failed.finding());
 }
 
 std::string failure_lines(const std::vector<FailedSeeds>& all, std::size_t lines_max) {

@@ -24,9 +24,12 @@ struct FailedSeeds {
     bool follows_known = true;  // all of them came after a known failure
     uint64_t runs = 0;
     SeedSet seeds = {};  // the first ones
+    bool messages_differ = false;
 
     // Requires that seeds come in ascending order.
-    void add(uint64_t seed);
+    void add(uint64_t seed, std::string_view its_message);
+    // The rule and the message. It names the first seed, unless all have that message.
+    std::string finding() const;
 };
 // Failures first, then in the order of the scenarios. Requires complete(session).
 std::vector<FailedSeeds> failed_seeds_of(const Session& session);

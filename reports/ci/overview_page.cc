@@ -15,6 +15,7 @@
 #include "core/base/text.h"
 #include "reports/causes.h"
 #include "reports/checks.h"
+#include "reports/reproduction.h"
 #include "reports/result.h"
 #include "sim/record/oracles.h"
 
@@ -142,7 +143,8 @@ class OverviewPage {
         const std::size_t number = numbers_.at({cause.verdict, cause.key});
         pugi::xml_node section = add(body, "section");
         section.append_attribute("id") = fmt::format("cause-{}", number).c_str();
-        const std::string finding = cause.oracle + ": " + cause.message;
+        const std::string finding = fmt::format(
+            "{}: {}{}", cause.oracle, cause.runs > 1 ? "in the shortest run: " : "", cause.message);
         const std::string story = failed_story(cause);
         add(section, "h3", fmt::format("{}. {}", number, story.empty() ? finding : story));
         if (!story.empty()) add(section, "p", finding);
@@ -151,7 +153,10 @@ class OverviewPage {
             fmt::format("{}{}; the shortest is {}", counted(cause.runs, "run", "runs"),
                         cause.verdict == Verdict::Fail ? "" : " with an unknown verdict",
                         cause.shortest));
-        if (!cause.command.empty()) add(add(section, "p"), "code", cause.command);
+        if (!cause.command.empty()) {
+            add(add(section, "p"), "code", cause.command);
+            add(section, "p", "The commands are for the folder " + folder_of_commands(), "minor");
+        }
         if (cause.pages.empty() && !cause.page_command.empty()) {
             add(add(section, "p", "To see what happened: "), "code", cause.page_command);
             add(section, "p", "With --out DIR, this report links to such a page for each failure.",

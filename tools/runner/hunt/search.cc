@@ -109,7 +109,7 @@ std::vector<FailedSeeds> Hunt::failures() {
                  .message = first_line_of(run.message),
                  .follows_known = follows_known_.contains(run.cause) && follows_known_[run.cause]});
         }
-        all[place->second].add(run.seed);
+        all[place->second].add(run.seed, run.message);
     });
     return all;
 }
