@@ -31,6 +31,7 @@ Track track_of(ClientId client) {
 std::string name_of(const Recording::State& state) {
     if (!state.role) return "down";
     if (state.paused) return "paused";
+    if (!state.is_shown) return "running";
     return std::string(name_of(*state.role)) + ", term " + std::to_string(state.term.value());
 }
 

@@ -1,8 +1,12 @@
 // The faults of a story. Each is one step, which says how long the fault has lasted.
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <map>
+#include <span>
 #include <utility>
 
+#include "core/base/text.h"
 #include "sim/explain/teller.h"
 #include "sim/observe/findings.h"
 
@@ -17,14 +21,32 @@ bool is_fault(const Moment& m) {
            m.kind == Kind::Fault;
 }
 
+// Null unless this crash, or the loss of this disk, has taken the missed write from its server.
+const CopyChange* loss_by(const Teller& teller, const Moment& m) {
+    if (m.kind != Kind::Down && m.kind != Kind::Wiped) return nullptr;
+    for (const CopyChange& change : teller.course().missed_write.changes()) {
+        if (change.is_loss() && change.server == m.server && change.event == m.event)
+            return &change;
+    }
+    return nullptr;
+}
+
 std::string words_of_fault(const Teller& teller, const Moment& m, bool of_several) {
     const Course& course = teller.course();
     const std::string time = course.time_between(m.event, std::min(m.ended, teller.end()));
     const bool lasts = m.ended == Moment::kInForce;
-    if (m.kind == Kind::Wiped) return of_several ? "lose their disks" : "loses its disk";
+    const CopyChange* loss = loss_by(teller, m);
+    if (m.kind == Kind::Wiped) {
+        return phrase("{}{}", of_several ? "lose their disks" : "loses its disk",
+                      loss != nullptr ? ", and so that write" : "");
+    }
     if (m.kind == Kind::Down) {
         std::string crash = (of_several ? "crash" : "crashes") +
                             (m.words.empty() ? "" : ", which loses " + m.words);
+        if (loss != nullptr && loss->kind == CopyChange::Kind::LosesInStart)
+            return crash + "; the next start removes that write";
+        if (loss != nullptr)
+            return crash + (m.words.empty() ? ", which loses that write" : ", and so that write");
         if (m.ended == 0) return crash;
         return phrase("{}; {} {}", crash, lasts ? "still down after" : "down for", time);
     }
@@ -46,8 +68,9 @@ std::string words_of_fault(const Teller& teller, const Moment& m, bool of_severa
 // The same fault of several servers in one event is one step.
 StoryStep& tell_fault(Teller& teller, Teller::Weight weight, const Moment& fault) {
     const bool has_plural = fault.kind != Kind::Fault || fault.fault == FaultKind::Stall;
+    const auto words = [&](const Moment& m) { return words_of_fault(teller, m, false); };
     Found alike = teller.find(fault.kind, [&](const Moment& m) {
-        return m.event == fault.event && m.ended == fault.ended && m.words == fault.words &&
+        return m.event == fault.event && words(m) == words(fault) &&
                (m.server == fault.server || (m.server && fault.server && has_plural));
     });
     if (alike.empty()) alike.push_back(&fault);
@@ -135,6 +158,64 @@ const Moment* effect_of(const Teller& teller, const TraceEvent& line, const std:
     return nullptr;
 }
 
+// The last crash of the server up to this event, if it has lost data.
+void tell_crash_before(Teller& teller, ServerId server, uint64_t event) {
+    const Found crashes = teller.find(
+        Kind::Down, [&](const Moment& m) { return m.server == server && m.event <= event; });
+    if (!crashes.empty() && !crashes.back()->words.empty())
+        tell_fault(teller, Teller::Main, *crashes.back());
+}
+
+// One step for all these servers, at the event of the first one.
+void tell_changes(Teller& teller, Teller::Weight weight, std::span<const CopyChange> changes,
+                  const char* of_one, const char* of_several, const std::string& rest) {
+    std::vector<Moment> places;
+    for (const CopyChange& change : changes)
+        places.push_back({.kind = Kind::Fault, .event = change.event, .server = change.server});
+    if (places.empty()) return;
+    Found found;
+    for (const Moment& place : places) found.push_back(&place);
+    const auto is_first = [&](const Moment& m) { return m.server == places.front().server; };
+    teller.choose(weight, found,
+                  (std::ranges::all_of(places, is_first) ? of_one : of_several) + rest);
+}
+
+// The last ones share a step, if the story has no room for each. False if there are none.
+bool tell_losses_of_write(Teller& teller) {
+    constexpr std::size_t kStepsMax = 4;
+    Found faults;
+    for (const Moment& m : teller.course().moments) {
+        if (teller.precedes_end(m) && loss_by(teller, m) != nullptr) faults.push_back(&m);
+    }
+    const std::size_t size_max = teller.size() + kStepsMax - 1;
+    std::vector<CopyChange> rest;
+    std::set<uint64_t> events;
+    uint64_t told = 0;
+    for (const Moment* m : faults) {
+        const bool is_last = rest.empty() && m->event == faults.back()->event;
+        if (teller.size() < size_max || m->event == std::exchange(told, 0) || is_last) {
+            tell_fault(teller, Teller::Wrong, *m);
+            told = m->event;
+        } else {
+            rest.push_back(*loss_by(teller, *m));
+            events.insert(m->event);
+        }
+    }
+    tell_changes(teller, Teller::Wrong, rest, "loses", "lose",
+                 fmt::format(" that write by the faults of events {}", fmt::join(events, ", ")));
+    return !faults.empty();
+}
+
+// For example "25 days ahead".
+std::string words_of_offset(Duration ahead) {
+    const Duration size = magnitude(ahead);
+    const auto minutes = static_cast<uint64_t>(size.nanos / seconds(60).nanos);
+    const std::string time = minutes >= 48 * 60 ? phrase("{} days", (minutes + 12 * 60) / (24 * 60))
+                             : minutes >= 120   ? phrase("{} hours", (minutes + 30) / 60)
+                                                : rounded(size);
+    return time + (ahead < Duration() ? " behind" : " ahead");
+}
+
 }  // namespace
 
 // The last ones matter most; in a run that has passed, the first ones.
@@ -196,15 +277,81 @@ void tell_disk_errors(Teller& teller, bool is_concerned) {
     }
 }
 
-// The last such crash of each server of the finding, or else the last one of any server.
 void tell_lost_data(Teller& teller) {
-    const Found all = teller.find(Kind::Down, [](const Moment& m) { return !m.words.empty(); });
-    std::map<ServerId, const Moment*> last;
-    for (const Moment* m : all) {
-        if (std::ranges::count(teller.subject().servers, m->server) > 0) last[m->server] = m;
+    const Subject& subject = teller.subject();
+    if (!subject.indexes.empty()) {
+        const LogIndex index = std::ranges::max(subject.indexes);
+        std::set<ServerId> holders;
+        for (const Moment& m : teller.course().moments) {
+            if (m.from > index || !teller.precedes_end(m)) continue;
+            if (m.kind == Kind::Appends && index <= m.to) holders.insert(m.server);
+            if (m.kind != Kind::Removes && m.kind != Kind::Loses) continue;
+            if (holders.erase(m.server) > 0 && m.kind == Kind::Loses && !m.damaged)
+                tell_crash_before(teller, m.server, m.event);
+        }
     }
-    if (last.empty() && !all.empty()) tell_fault(teller, Teller::Detail, *all.back());
-    for (const auto& [server, m] : last) tell_fault(teller, Teller::Main, *m);
+    std::map<ServerId, uint64_t> last_restarts;
+    for (const Transition& t : teller.course().inputs.transitions()) {
+        const bool lacks_vote =
+            t.after.term == t.before.term && t.before.vote && t.after.vote != t.before.vote;
+        const bool is_named = std::ranges::contains(subject.servers, t.server) &&
+                              std::ranges::contains(subject.terms, t.before.term);
+        if (t.restart && is_named && (t.after.term < t.before.term || lacks_vote))
+            last_restarts[t.server] = t.restart;
+    }
+    for (const auto& [server, restart] : last_restarts) tell_crash_before(teller, server, restart);
+}
+
+bool tell_missed_write(Teller& teller) {
+    using enum CopyChange::Kind;
+    const FollowedWrite& write = teller.course().missed_write;
+    const auto of_kind = [&](CopyChange::Kind kind) {
+        std::vector<CopyChange> changes = write.changes();
+        std::erase_if(changes, [&](const CopyChange& change) { return change.kind != kind; });
+        return changes;
+    };
+    const std::vector<CopyChange> stores = of_kind(Stores);
+    const auto follows = [&](const Moment& m) { return m.event >= write.asked(); };
+    const bool is_safe =
+        stores.size() == write.changes().size() && teller.find(Kind::Down, follows).empty();
+    if (write.asked() == 0 || is_safe) return false;
+    if (stores.empty()) {
+        const char* why = write.is_too_short() ? "its value is too short to find it in a file"
+                          : write.has_twin()   ? "no file has got its bytes while its client waited"
+                                               : "its bytes were seen in no file";
+        teller.choose(
+            Teller::Wrong,
+            {"not known", phrase("who has stored {}; {}", write.words(), why), write.asked()},
+            {write.asked(), {}});
+        return false;
+    }
+    std::set<std::string> paths;
+    for (const CopyChange& each : stores) paths.insert(printable(each.path));
+    const bool is_unsure = std::ranges::any_of(stores, &CopyChange::may_be_other);
+    tell_changes(teller, Teller::Wrong, stores, "stores", "store",
+                 phrase(" {}{} in '{}'{}", write.words(), is_unsure ? ", or an equal one," : "",
+                        *paths.begin(), paths.size() > 1 ? " or another file" : ""));
+    tell_changes(teller, Teller::Cause, of_kind(Removes), "has", "have",
+                 " removed that write from the files");
+    std::vector<CopyChange> kept;
+    for (const ServerId server : write.holders()) kept.push_back({Stores, server, teller.end()});
+    tell_changes(teller, Teller::Cause, kept, "has", "have", " that write in a file");
+    return tell_losses_of_write(teller);
+}
+
+void tell_wrong_clocks(Teller& teller, Teller::Weight weight) {
+    const std::map<ServerId, Duration>& clocks = teller.course().clocks;
+    const Duration large = std::max(seconds(1), teller.course().election_timeout);
+    std::vector<std::string> parts;
+    bool differ = false;
+    for (const auto& [server, ahead] : clocks) {
+        differ |= magnitude(ahead - clocks.begin()->second) >= large;
+        if (magnitude(ahead) * 2 >= large)
+            parts.push_back(phrase("server {} is {}", server, words_of_offset(ahead)));
+    }
+    if (!differ) return;
+    teller.choose(weight, {"clocks", fmt::format("{}", fmt::join(parts, ", ")), teller.end()},
+                  {teller.end(), {}});
 }
 
 void tell_needed_faults(Teller& teller, const ProvedFaults& proved) {

@@ -135,7 +135,7 @@ void Inputs::on_step(uint64_t event, const Observation& now) {
     }
 }
 
-void Inputs::on_library_step(uint64_t event, const LibraryStep& now) {
+void Inputs::on_library_step(uint64_t event, const LibraryStep& now, bool shows_log_end) {
     const bool shows_last = now.entry && now.last_index >= now.first_index;
     ShownState state{now.role,
                      now.current_term,
@@ -144,7 +144,7 @@ void Inputs::on_library_step(uint64_t event, const LibraryStep& now) {
                      shows_last ? now.entry(now.last_index).term : Term(),
                      now.commit_index,
                      Configuration::of_voters(now.voters),
-                     now.only_applied,
+                     now.only_applied || !shows_log_end,
                      now.last_applied};
     present(event, now.server);
     // A store that shows no term shows nothing at all.

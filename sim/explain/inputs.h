@@ -68,7 +68,7 @@ class Inputs {
     void add_result(uint64_t event, ServerId server, std::string words);
     void on_thread(uint64_t event, ServerId server, const std::string& thread);
     void on_step(uint64_t event, const Observation& now);
-    void on_library_step(uint64_t event, const LibraryStep& now);
+    void on_library_step(uint64_t event, const LibraryStep& now, bool shows_log_end);
     void on_library_send(uint64_t event, const Messages::Bytes& message);
     void on_crash(ServerId server);
     void on_start(uint64_t event, ServerId server) { starts_[server] = event; }

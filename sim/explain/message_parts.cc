@@ -124,8 +124,13 @@ void tell_commands(Teller& teller) {
 void tell_read(Teller& teller) {
     if (teller.subject().clients.empty()) return;
     const ClientId client = teller.subject().clients.front();
-    const Said* answer =
-        teller.last_sent([&](const Said& said) { return said.to.client == client; });
+    // Another server may have answered later than the one whose answer has just arrived.
+    const Fact& reply = teller.course().last_reply;
+    const Said* answer = teller.last_sent([&](const Said& said) {
+        return said.to.client == client &&
+               (reply.event != teller.end() ||
+                std::ranges::contains(reply.subject.servers, said.from.server));
+    });
     if (answer == nullptr) return;
     const ServerId server = answer->from.server;
     teller.name(server);
@@ -134,10 +139,10 @@ void tell_read(Teller& teller) {
                said.request == answer->request && said.to.server == server;
     };
     for (const Said* said : latest(teller, asks)) teller.choose_sent(Teller::Main, *said);
-    teller.choose_sent(Teller::Main, *answer);
+    teller.choose_sent(Teller::Cause, *answer);
     for (const CommandName& write : teller.subject().commands) {
         if (const Said* told = teller.course().messages.acknowledgement(write)) {
-            teller.choose(Teller::Main,
+            teller.choose(Teller::Cause,
                           {words_of(told->to),
                            phrase("is told by {} that its write is done: {}", words_of(told->from),
                                   told->asked),
@@ -164,8 +169,8 @@ void tell_repeated_command(Teller& teller) {
             teller.course().messages.acknowledgement(before->command) != nullptr)
             continue;
         newest = {phrase("client {}", entry.client),
-                  phrase("repeats an unanswered command under a new number, so entries {} and {} "
-                         "both execute it: {}",
+                  phrase("follows an unanswered command with an equal one, so entries {} and {} "
+                         "both have it: {}",
                          index, place.first, entry.words),
                   entry.event};
     }

@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
+#include <ranges>
 
 #include "core/base/text.h"
 #include "core/quorum/configuration.h"
@@ -12,6 +14,7 @@
 #include "sim/observe/words.h"
 #include "sim/observe/write_words.h"
 #include "sim/record/history.h"
+#include "sim/record/oracles.h"
 
 namespace wavetank {
 namespace {
@@ -55,6 +58,16 @@ void note_storage(const Fact& line, StorageWork* work) {
     work->commits_to_wal = 0;
 }
 
+// True if its library calls it a vote or a request for one, but no pre-vote.
+bool is_about_vote(const Said& said) {
+    std::string kind;
+    for (const char c : said.words.substr(0, said.words.find('{'))) {
+        const int lower = std::tolower(static_cast<unsigned char>(c));
+        if (std::isalpha(lower) != 0) kind += static_cast<char>(lower);
+    }
+    return kind.contains("vote") && !kind.contains("prevote");
+}
+
 }  // namespace
 
 Instant Course::at(uint64_t event) const {
@@ -70,6 +83,18 @@ std::string Course::words_of_links_in(uint64_t event) const {
     return changes == link_changes.end() ? "" : words_of_links(changes->second);
 }
 
+void Moments::expect(const Finding& finding) {
+    untold_ = finding.proved.needed;
+    end_ = finding.event;
+    if (finding.oracle == kLinearizabilityRule && !finding.subject.commands.empty())
+        course_.missed_write.follow(finding.subject.commands.front());
+}
+
+void Moments::on_host(ServerId server, Duration clock_ahead, FileSearch search) {
+    course_.clocks[server] = clock_ahead;
+    course_.missed_write.on_step(server, std::move(search));
+}
+
 // A random fault is listed up to a nanosecond late (sim/fault/drawn_faults.h).
 void Moments::on_event(uint64_t number, Instant at) {
     std::erase_if(untold_, [&](const ProvedFaults::Fault& fault) {
@@ -83,6 +108,8 @@ void Moments::on_event(uint64_t number, Instant at) {
     event_ = number;
     at_ = at;
     course_.times.resize(number + 1, at);
+    course_.missed_write.on_event(number);
+    if (number == end_) course_.missed_write.search_all();
 }
 
 void Moments::begin_fault(std::optional<std::size_t>& place, Moment fault) {
@@ -133,17 +160,21 @@ void Moments::on_start(const Options& options, const Recovered&) {
     seen_[options.id].damaged = false;
     end_fault(seen_[options.id].down);
     course_.inputs.on_start(event_, options.id);
+    course_.missed_write.on_start(options.id);
 }
 
 void Moments::on_crash(ServerId server) {
     end_fault(seen_[server].paused);
     begin_fault(seen_[server].down, {.kind = Moment::Kind::Down, .server = server});
     course_.inputs.on_crash(server);
+    course_.missed_write.on_crash(server);
+    course_.clocks.erase(server);
     made_.erase(server);
     course_.machine_steps.erase(server);
     course_.interruptions.erase(server);
     course_.misapplied.erase(server);
     seen_[server].machine = {};
+    seen_[server].role = Role::Follower;
 }
 
 void Moments::on_wiped(ServerId server) {
@@ -153,6 +184,7 @@ void Moments::on_wiped(ServerId server) {
         all.pop_back();
     }
     add({.kind = Moment::Kind::Wiped, .server = server});
+    course_.missed_write.on_wiped(server);
 }
 
 void Moments::on_write(ServerId server, const Write& write) {
@@ -231,6 +263,7 @@ void Moments::note_leader(ServerId server, Term term, const Configuration& membe
 void Moments::on_step(const Observation& now) {
     if (!first_members_ && !now.configuration->all().empty()) first_members_ = *now.configuration;
     course_.inputs.on_step(event_, now);
+    course_.clocks[now.server] = now.clock.local - at_;
     if (const auto* recv = std::get_if<Recv>(now.input)) {
         const Said* said = course_.messages.on_arrival(event_, now.server, *recv);
         course_.inputs.attach(event_, now.server, said);
@@ -255,32 +288,68 @@ void Moments::on_step(const Observation& now) {
     note_commit(now.server, now.commit_index);
 }
 
+// The messages of a library are bytes. A vote has arrived if its server has shown it, and a message
+// that the server has sent since then has reached the candidate. If the library names its votes,
+// only such a message counts. Nobody is named if that leaves a doubt about who has elected it.
+void Moments::note_arrived_votes(const LibraryStep& winner, uint64_t campaign) {
+    std::vector<const Said*> since;
+    for (const Said& said : std::views::reverse(course_.messages.all())) {
+        if (said.first < campaign) break;
+        if (said.from.server && said.to.server) since.push_back(&said);
+    }
+    const bool names_votes = std::ranges::any_of(since, [&](const Said* said) {
+        return said->from.server == winner.server && is_about_vote(*said);
+    });
+    std::map<ServerId, uint64_t> arrived;
+    std::set<ServerId> in_doubt;
+    for (const Moment& vote : course_.moments) {
+        if (vote.kind != Moment::Kind::Votes || vote.term != winner.current_term ||
+            vote.other != winner.server)
+            continue;
+        for (const Said* said : since) {
+            if (said->from.server != vote.server || said->to.server != winner.server) continue;
+            if (said->came == 0 || said->term > vote.term) continue;
+            if (names_votes && !is_about_vote(*said)) continue;
+            if (said->first >= vote.event) arrived[vote.server] = said->first_came;
+            if (!arrived.contains(vote.server)) in_doubt.insert(vote.server);
+        }
+    }
+    const std::size_t needed = winner.voters.size() / 2;
+    const bool is_known = names_votes ? in_doubt.empty() || arrived.size() >= needed
+                                      : in_doubt.empty() && arrived.size() == needed;
+    if (!is_known) return;
+    for (const auto& [voter, event] : arrived) {
+        add({.kind = Moment::Kind::Elected,
+             .server = winner.server,
+             .term = winner.current_term,
+             .other = voter,
+             .arrived = event});
+    }
+}
+
 void Moments::on_library_step(const LibraryStep& now) {
     Seen& seen = seen_[now.server];
     const Term term = now.current_term;
     const Configuration members = Configuration::of_voters(now.voters);
     if (!first_members_) first_members_ = members;
-    course_.inputs.on_library_step(event_, now);
+    course_.inputs.on_library_step(event_, now, course_.shown.log_end);
     course_.messages.on_term(event_, now.server, term);
     if (now.entry) follow_log(now, seen);
     if (now.entry || seen.log.empty()) seen.restarts = false;
     seen.of_library = true;
-    if (seen.role == Role::Leader && (now.role != Role::Leader || now.wins)) {
+    if (seen.term && seen.role == Role::Leader && (now.role != Role::Leader || now.wins)) {
         add({.kind = Moment::Kind::Deposed, .server = now.server, .term = seen.term});
     }
     if (now.role == Role::Candidate && (seen.role != Role::Candidate || term != seen.term)) {
         add({.kind = Moment::Kind::Campaigns, .server = now.server, .term = term});
+        seen.campaign = event_;
     }
     const bool votes = now.vote && (now.vote != seen.vote || term != seen.term);
     if (votes && now.vote != now.server) {
         add({.kind = Moment::Kind::Votes, .server = now.server, .term = term, .other = now.vote});
     }
     if (now.wins) {
-        for (const auto& [id, voter] : seen_) {
-            const bool helped = voter.term == term && voter.vote == now.server && id != now.server;
-            if (!helped) continue;
-            add({.kind = Moment::Kind::Elected, .server = now.server, .term = term, .other = id});
-        }
+        note_arrived_votes(now, seen.campaign);
         note_leader(now.server, term, members);
     }
     seen.term = term;
@@ -319,6 +388,7 @@ void Moments::on_library_send(ServerId from, ServerId to, uint64_t message) {
     const Messages::Bytes sent{from, to, message, std::exchange(next_message_, {})};
     course_.messages.on_send(event_, at_, sent);
     course_.inputs.on_library_send(event_, sent);
+    course_.missed_write.on_send(from);
 }
 
 void Moments::on_library_arrival(ServerId at, ServerId from, uint64_t message) {
@@ -448,12 +518,14 @@ void Moments::on_send(ServerId from, const Send& send) {
 
 void Moments::on_request(ServerId server, const ClientRequest& request) {
     const Said* said = course_.messages.on_request(event_, server, request);
+    course_.missed_write.on_request(request);
     // A library may be busy with another input.
     if (!seen_[server].of_library) course_.inputs.attach(event_, server, said);
 }
 
 void Moments::on_reply(ServerId server, const ClientReply& reply) {
     course_.messages.on_reply(event_, server, reply);
+    course_.missed_write.on_reply(server, reply);
     course_.inputs.add_result(
         event_, server,
         phrase("answers {}: {}", words_of(Party{{}, reply.client}), words_of_answer(reply)));
@@ -488,7 +560,8 @@ void Moments::note_sources(const TraceEvent& line) {
         course_.faults_and_steps.push_back(line);
     if (line.kind == TraceKind::Client && !line.server && line.peer) {
         course_.last_reply = {"network",
-                              phrase("delivers from server {}: {}", line.peer, line.words), event_};
+                              phrase("delivers from server {}: {}", line.peer, line.words), event_,
+                              subject_of(line.peer)};
     }
     if (line.topic != TraceTopic::Storage) return;
     note_storage({phrase("server {}", line.server), line.words, event_},
@@ -526,6 +599,7 @@ void Moments::on_event(const TraceEvent& event) {
 // lines may tell the same; the first one says most.
 void Moments::note_fault(const TraceEvent& line) {
     if (line.topic == TraceTopic::Recovery) course_.recovery = event_;
+    if (line.fault == FaultKind::Clock) course_.clocks.erase(line.server);
     if (line.fault == FaultKind::Request || line.fault == FaultKind::Process) return;
     // A line of the network without servers is the end of a fault.
     const bool heals = line.fault == FaultKind::Network && !line.server && line.concerned.empty();

@@ -8,11 +8,13 @@
 #include <vector>
 
 #include "core/server/session_command.h"
+#include "sim/explain/followed_write.h"
 #include "sim/explain/inputs.h"
 #include "sim/explain/links.h"
 #include "sim/explain/messages.h"
 #include "sim/observe/observation.h"
 #include "sim/record/trace.h"
+#include "sim/world/shown_facts.h"
 
 namespace wavetank {
 
@@ -26,7 +28,7 @@ struct Moment {
         Commits,    // knows the entries `from` to `to` to be committed
         Campaigns,  // asks for votes in `term`, or before that for pre-votes
         Votes,      // for `other` in `term`
-        Elected,    // receives the vote of `other` in `term`
+        Elected,    // has received the vote of `other` in `term`
         Leads,      // wins `term`; `words`: its members, unless they are the first ones
         Deposed,    // leads `term` no more
         Down,
@@ -50,6 +52,7 @@ struct Moment {
     // Of a fault: the event in which it has ended. Zero: it has no duration, or none is known.
     uint64_t ended = 0;
     static constexpr uint64_t kInForce = UINT64_MAX;
+    uint64_t arrived = 0;  // Elected: the event in which the vote has, if that was earlier
 };
 
 // An entry that some server has written.
@@ -111,6 +114,7 @@ struct Course {
     std::string time_between(uint64_t from, uint64_t to) const;
     std::string words_of_links_in(uint64_t event) const;  // see words_of_links
 
+    ShownFacts shown;
     std::vector<Instant> times;  // by event
     uint64_t recovery = 0;       // the event in which the faults of the scenario end, if they have
     std::map<uint64_t, LinkStates> link_changes;  // by event
@@ -141,14 +145,19 @@ struct Course {
     // For each snapshot that a server has written: who wrote the same bytes first.
     std::map<std::pair<ServerId, LogIndex>, Fact> snapshot_origins;
     std::map<ServerId, std::deque<Fact>> freeing_writes;  // the last ones that made rows unused
+    FollowedWrite missed_write;
+    // How far each is ahead of the true time. A server is missing if that is not known.
+    std::map<ServerId, Duration> clocks;
 };
 
-class Moments : public Observer, public TraceSink {
+class Moments : public Observer, public TraceSink, public HostWatcher {
  public:
     const Course& all() const { return course_; }
 
-    // Each of these faults gets a line in the trace, if it has none at its time.
-    void expect(const ProvedFaults& proved) { untold_ = proved.needed; }
+    // Before the run. Each needed fault of the finding gets a line in the trace, if it has none at
+    // its time. The write that a client has missed is followed through the files.
+    void expect(const Finding& finding);
+    void expect(const ShownFacts& shown) { course_.shown = shown; }
 
     void on_event(uint64_t number, Instant at) override;
     void on_start(const Options& options, const Recovered&) override;
@@ -173,6 +182,7 @@ class Moments : public Observer, public TraceSink {
     void on_event(const TraceEvent& event) override;
     void on_link(ServerId from, ServerId to, LinkState state) override;
     void on_input(const TraceEvent& input) override { course_.inputs.on_input(event_, input); }
+    void on_host(ServerId server, Duration clock_ahead, FileSearch search) override;
 
  protected:
     // The terms of the entries, by index, as a server of a library has last shown them.
@@ -189,12 +199,14 @@ class Moments : public Observer, public TraceSink {
         bool of_library = false;
         bool restarts = false;  // no step since its last start
         bool damaged = false;   // it has read a changed byte then
+        uint64_t campaign = 0;  // the event in which its last one began
         std::vector<Term> log;
         MachineStep machine;  // the last one
         // The places in Course::moments of the faults that are in force.
         std::optional<std::size_t> down, paused, hung;
     };
     void follow_log(const LibraryStep& now, Seen& seen);
+    void note_arrived_votes(const LibraryStep& winner, uint64_t campaign);
     void note_fault(const TraceEvent& line);
     void begin_fault(std::optional<std::size_t>& place, Moment fault);
     void end_fault(std::optional<std::size_t>& place);
@@ -217,6 +229,7 @@ class Moments : public Observer, public TraceSink {
 
     Course course_;
     uint64_t event_ = 0;
+    uint64_t end_ = 0;  // the event of the finding
     std::optional<uint64_t> step_failed_in_;
     Instant at_;
     std::vector<ProvedFaults::Fault> untold_;

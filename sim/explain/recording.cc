@@ -171,6 +171,7 @@ void Recorder::take_entries() {
 
 Recording Recorder::take() {
     take_entries();
+    recording_.shown = all().shown;
     recording_.last_event = event_;
     uint64_t next = 1;
     for (uint32_t mark = 0; mark < recording_.marks.size() && next < from_; ++mark) {
@@ -227,9 +228,18 @@ void Recorder::on_link(ServerId from, ServerId to, LinkState state) {
 
 void Recorder::on_start(const Options& options, const Recovered& recovered) {
     Moments::on_start(options, recovered);
-    if (Recording::Mark* mark = here(options.id)) mark->kind = MarkKind::Start;
+    // A crash stays visible if its server starts again at once.
+    Recording::Mark* mark = here(options.id);
+    if (mark != nullptr && mark->kind != MarkKind::Crash) mark->kind = MarkKind::Start;
     // A new server has nothing yet, and that of a library shows it in its first step.
-    if (!recovered.hard_state.current_term) return;
+    if (!recovered.hard_state.current_term) {
+        const auto known = recording_.states.find(options.id);
+        if (known == recording_.states.end() || known->second.empty()) return;
+        Recording::State runs = known->second.back();
+        runs.role = Role::Follower;
+        runs.is_shown = false;
+        return set_state(options.id, std::move(runs));
+    }
     Recording::State state{.role = Role::Follower,
                            .term = recovered.hard_state.current_term,
                            .voted_for = recovered.hard_state.voted_for,
@@ -298,7 +308,9 @@ void Recorder::on_step(const Observation& now) {
 
 void Recorder::on_library_step(const LibraryStep& now) {
     Moments::on_library_step(now);
-    set_state(now.server, {.role = now.role,
+    // Without a term, the role of an executable is only a guess for the faults.
+    const bool is_shown = now.current_term || all().shown.entries;
+    set_state(now.server, {.role = is_shown ? now.role : Role::Follower,
                            .term = now.current_term,
                            .voted_for = now.vote,
                            .base = LogIndex(now.first_index.value() - 1),
@@ -306,7 +318,8 @@ void Recorder::on_library_step(const LibraryStep& now) {
                            .commit = now.commit_index,
                            .applied = now.last_applied,
                            .log = terms_of(terms_in_log(now.server), now.first_index),
-                           .members = Configuration::of_voters(now.voters).to_string()});
+                           .members = Configuration::of_voters(now.voters).to_string(),
+                           .is_shown = is_shown});
 }
 
 void Recorder::note_chosen(const Recording::State& state) {
@@ -391,12 +404,18 @@ void Recorder::arrive(ServerId server, ServerId from, uint64_t digest) {
         if (again.digest != digest || again.from != from || again.to != server) continue;
         again.came = mark;
         recording_.marks[*mark].cause = again.left;
-        flights.push_back(again);
+        // Another message of its link was the lost one.
+        if (std::exchange(again.lost, false)) {
+            flights[i - 1] = again;
+        } else {
+            flights.push_back(again);
+        }
         return;
     }
 }
 
-// A message is lost at once, or when it should arrive. Then it is the oldest one.
+// A message is lost at once, or when it should arrive. Then it counts as the oldest one, until that
+// arrives.
 void Recorder::lose(const Link& link) {
     std::deque<uint32_t>& flights = under_way_[link];
     if (flights.empty()) return;

@@ -61,6 +61,7 @@ struct Recording {
         LogIndex applied;
         std::vector<Terms> log;
         std::string members;
+        bool is_shown = true;  // otherwise the server runs, and nothing else is known
         friend bool operator==(const State&, const State&) = default;
 
         // Zero if there is no such entry, or it is compacted.
@@ -88,7 +89,9 @@ struct Recording {
         uint64_t last = 0;
     };
 
-    std::vector<Mark> marks;  // in the order of time
+    ShownFacts shown;
+    std::vector<std::string> warnings;  // about the scenario's settings
+    std::vector<Mark> marks;            // in the order of time
     std::vector<Flight> flights;
     std::map<ServerId, std::vector<State>> states;
     // By the first mark at or after the change. All links are open at the start.

@@ -190,21 +190,21 @@ void tell_usual_story(Teller& teller, const Finding& finding) {
     if (waits) tell_faults_in_force(teller);
     if (waits) tell_what_is_stuck(teller, oracle != kTimelineRule);
     if (is_stuck || dies || topic == RuleTopic::Members) tell_administration(teller, is_stuck);
-    const bool guesses_faults = !finding.proved.others_are_needless;
-    if (is_stuck && guesses_faults) tell_faults_before_recovery(teller);
+    const bool faults_may_matter =
+        !tell_missed_write(teller) && !finding.proved.others_are_needless;
+    if (waits) tell_wrong_clocks(teller, Teller::Wrong);
+    if (is_stuck && faults_may_matter) tell_faults_before_recovery(teller);
     if (is_stuck) return;
     tell_held_goroutines(teller);
-    Suspects suspects = suspects_for(teller, oracle, old_messages);
-    if (guesses_faults) tell_faults(teller, suspects);
-    if (guesses_faults && kind == RuleKind::Safety) tell_lost_data(teller);
+    const Suspects suspects = suspects_for(teller, oracle, old_messages);
+    if (faults_may_matter) tell_faults(teller, suspects);
+    if (faults_may_matter && kind == RuleKind::Safety) tell_lost_data(teller);
     // A short story also says how the cluster came into its state.
     if (teller.size() < kStoryMax / 2) tell_members(teller);
     if (teller.size() < kStoryMax / 2) tell_leader(teller);
-    if (teller.size() == std::max<std::size_t>(steps_of_cause, 1)) {
-        tell_server(teller);
-        suspects.beginning = 0;
-        if (guesses_faults) tell_faults(teller, suspects);
-    }
+    if (teller.size() == std::max<std::size_t>(steps_of_cause, 1)) tell_server(teller);
+    if (std::ranges::contains(suspects.kinds, FaultKind::Clock))
+        tell_wrong_clocks(teller, Teller::Fault);
 }
 
 // An executable shows little else than its log. Each server of the story gets its last line.
@@ -265,7 +265,8 @@ bool runs_application(const Setup& setup) {
 std::vector<Fact> story_of(const Setup& setup, uint64_t seed, const Finding& finding) {
     if (finding.event == 0) return {};
     Moments moments;
-    moments.expect(finding.proved);
+    moments.expect(finding);
+    moments.expect(ShownFacts::of(setup.system.can()));
     Setup unjudged = setup;
     unjudged.oracles = false;
     Simulation simulation(unjudged, seed, {.trace = &moments, .observer = &moments});

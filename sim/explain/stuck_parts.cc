@@ -186,9 +186,17 @@ std::vector<ServerId> leaders_at_end(const Teller& teller, const std::vector<Rep
     return leaders;
 }
 
+// The event in which the server has last started again; zero if it has never crashed.
+uint64_t last_restart(const Teller& teller, ServerId server) {
+    const Teller::Found crashes =
+        teller.find(Moment::Kind::Down, [&](const Moment& m) { return m.server == server; });
+    return crashes.empty() || crashes.back()->ended > teller.end() ? 0 : crashes.back()->ended;
+}
+
 // "; has heard only server 4 for 10 s", unless it hears a majority of its voters.
 std::string words_of_silence(const Teller& teller, ServerId server, const ShownState& state) {
-    const uint64_t lately = begin_of_last_third(teller);
+    const uint64_t restart = last_restart(teller, server);
+    const uint64_t lately = std::max(begin_of_last_third(teller), restart);
     std::map<ServerId, uint64_t> heard;
     for (const Said& said : teller.course().messages.all()) {
         if (said.from.server && said.to.server == server)
@@ -205,8 +213,9 @@ std::string words_of_silence(const Teller& teller, ServerId server, const ShownS
     }
     if (voters * 2 > state.members.voters().size() || (!some.empty() && state.role != Role::Leader))
         return "";
-    return phrase("; has heard {}{} for {}", some.empty() ? "no server" : "only the servers", some,
-                  teller.course().time_between(since, teller.end()));
+    const std::string time = teller.course().time_between(std::max(since, restart), teller.end());
+    return phrase("; has heard {}{} {}", some.empty() ? "no server" : "only the servers", some,
+                  restart > since ? phrase("since its restart {} ago", time) : "for " + time);
 }
 
 // Only the answer of a leader says why a request is not carried out.

@@ -179,8 +179,14 @@ void Teller::choose_sent(Weight weight, const Said& said) {
             phrase(" ({} times in {})", said.times, course_.time_between(said.first, said.last));
     if (!answers && said.came == 0) {
         const auto losses = course_.losses.find({said.from.server, said.to.server});
-        const bool lost =
-            losses != course_.losses.end() && std::ranges::binary_search(losses->second, said.last);
+        // A loss does not say which message of its event it is.
+        const auto is_missing = [&](const Said& each) {
+            return each.from == said.from && each.to == said.to && each.last == said.last &&
+                   each.came == 0;
+        };
+        const bool lost = losses != course_.losses.end() &&
+                          std::ranges::count(losses->second, said.last) >=
+                              std::ranges::count_if(course_.messages.all(), is_missing);
         what += lost ? ", which is lost" : ", which has not arrived";
     }
     choose(weight, {words_of(said.from), std::move(what), said.first},

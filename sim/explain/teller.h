@@ -142,8 +142,14 @@ void tell_faults_before_recovery(Teller& teller);
 // The last error that a server of a library or an executable has got from its disk. Only of the
 // story's servers, unless the whole cluster `is_concerned`.
 void tell_disk_errors(Teller& teller, bool is_concerned);
-// Lost data may do its harm long after the crash.
+// The crashes after which a server has lacked an entry, a term or a vote of the finding. They may
+// do their harm much later.
 void tell_lost_data(Teller& teller);
+// Who has stored the write that a client has missed, and what has become of it there. True if a
+// crash has lost it.
+bool tell_missed_write(Teller& teller);
+// The clocks that are far from the true time at the end, unless all agree.
+void tell_wrong_clocks(Teller& teller, Teller::Weight weight);
 // Marks the steps of these faults, and adds those that are missing.
 void tell_needed_faults(Teller& teller, const ProvedFaults& proved);
 

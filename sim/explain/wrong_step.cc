@@ -20,6 +20,7 @@ struct WrongStep {
     std::string why;
     const Said* sent = nullptr;  // if it is this message, and not the transition that it has caused
     bool is_proved = true;       // otherwise a false message may have misled the server
+    std::optional<ServerEvent> arrival = {};  // of a vote
 };
 
 bool is_newer(const ShownState& one, const ShownState& other) {
@@ -62,6 +63,15 @@ std::optional<WrongStep> vote_for_older_log(const Teller& teller, const Transiti
     if (t.restart || !votes || !t.after.vote || t.after.vote == t.server) return {};
     const Transition* win = win_of(teller, t.after.term);
     if (win == nullptr || win->server != t.after.vote || win->event < t.event) return {};
+    const Teller::Found votes_of_winner = teller.find(Kind::Elected, [&](const Moment& m) {
+        return m.server == win->server && m.term == t.after.term && m.event <= win->event;
+    });
+    // A vote that has not arrived has done no harm.
+    const auto own = std::ranges::find(votes_of_winner, t.server, &Moment::other);
+    if (own == votes_of_winner.end() && !votes_of_winner.empty()) return {};
+    std::optional<ServerEvent> arrival;
+    if (own != votes_of_winner.end() && (*own)->arrived != 0)
+        arrival = {(*own)->arrived, win->server};
     const std::vector<Transition>& all = teller.course().inputs.transitions();
     const auto campaign = std::ranges::find_if(all, [&](const Transition& each) {
         return each.server == win->server && each.after.term == t.after.term &&
@@ -81,7 +91,8 @@ std::optional<WrongStep> vote_for_older_log(const Teller& teller, const Transiti
     return WrongStep{phrase("votes for server {} in term {}", win->server, t.after.term),
                      phrase("its own log is newer: it ends at {}, and server {}'s at {}",
                             words_of_log_end(t.after), win->server, words_of_log_end(candidate)),
-                     nullptr, std::ranges::any_of(teller.course().messages.all(), tells_truth)};
+                     nullptr, std::ranges::any_of(teller.course().messages.all(), tells_truth),
+                     arrival};
 }
 
 // Paper, figure 2: term and vote are persistent. Requires a finding which shows that others knew
@@ -189,7 +200,9 @@ void tell(Teller& teller, const Transition& t, const WrongStep& wrong) {
         teller.add(Teller::Cause, {t.input.number, t.server}, t.input.words);
     }
     const std::string what = wrong.is_proved ? wrong.what : wrong.what + ", although " + wrong.why;
-    teller.add(Teller::Wrong, place, what).wrong = wrong.is_proved ? wrong.why : "";
+    StoryStep& step = teller.add(Teller::Wrong, place, what);
+    step.wrong = wrong.is_proved ? wrong.why : "";
+    if (wrong.arrival) step.places.push_back(*wrong.arrival);
 }
 
 }  // namespace

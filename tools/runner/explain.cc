@@ -15,6 +15,7 @@
 #include "reports/causes.h"
 #include "reports/stored/failure_folder.h"
 #include "reports/stored/record_format.h"
+#include "scenarios/language/warnings.h"
 #include "sim/explain/passing_story.h"
 #include "sim/explain/shown_steps.h"
 #include "sim/explain/story.h"
@@ -197,7 +198,8 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
         story.insert(finding->event);
     const bool shows_steps = finding == nullptr && &format == &formats().front();
     StepRecorder recorder(shows_steps, end > kEventsKept ? end - kEventsKept : 1, std::move(story));
-    if (finding != nullptr) recorder.expect(finding->proved);
+    if (finding != nullptr) recorder.expect(*finding);
+    recorder.expect(ShownFacts::of(run.setup.system.can()));
     Setup unjudged = run.setup;
     unjudged.oracles = false;
     run.engine.run(unjudged, run.seed, {.trace = &recorder, .observer = &recorder},
@@ -210,7 +212,8 @@ std::optional<std::string> write_run_here(const std::string& path, const Format&
         const StoryStep last = step_of(*finding);
         recorder.mark_finding(finding->event, last.places[0].server, last.fact.what);
     }
-    const Recording recording = recorder.take();
+    Recording recording = recorder.take();
+    if (finding != nullptr) recording.warnings = setup_warnings(run.setup);
     if (shows_steps) steps = recorder.passing_story(recording);
     std::vector<Operation> history;
     if (format.shows_clients) {

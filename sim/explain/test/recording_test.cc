@@ -114,5 +114,28 @@ TEST(Recording, KeepsOnlyTheEventsThatItShould) {
     EXPECT_FALSE(run.find(21, run.marks[0].server));
 }
 
+TEST(Recording, KeepsACrashWhoseServerStartsAtOnce) {
+    Recorder recorder;
+    recorder.on_event(1, Instant());
+    recorder.on_crash(ServerId(1));
+    recorder.on_start({.id = ServerId(1)}, {});
+    const Recording run = recorder.take();
+    EXPECT_EQ(run.marks.at(0).kind, Recording::Kind::Crash);
+    EXPECT_TRUE(run.states.at(ServerId(1)).back().role) << "it is not down";
+    EXPECT_FALSE(run.states.at(ServerId(1)).back().is_shown);
+}
+
+TEST(Recording, AMessageThatArrivesIsNotLost) {
+    Recorder recorder;
+    recorder.on_event(1, Instant());
+    for (const uint64_t name : {1U, 2U}) recorder.on_library_send(ServerId(1), ServerId(2), name);
+    recorder.on_event(2, Instant());
+    recorder.on_event({.kind = TraceKind::Lost, .server = ServerId(2), .peer = ServerId(1)});
+    recorder.on_library_arrival(ServerId(2), ServerId(1), 1);
+    const Recording run = recorder.take();
+    ASSERT_EQ(run.flights.size(), 2U);
+    EXPECT_TRUE(run.flights[0].came && !run.flights[0].lost);
+}
+
 }  // namespace
 }  // namespace wavetank

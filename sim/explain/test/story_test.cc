@@ -480,7 +480,7 @@ TEST(Story, PutsANeededFaultWithoutALineAtItsOwnTime) {
     Finding finding{.oracle = std::string(kAnswers), .event = 3};
     finding.proved.needed = {{.words = "slow a disk down", .at = Instant{100}}};
     Moments moments;
-    moments.expect(finding.proved);
+    moments.expect(finding);
     moments.on_event(1, Instant{100});
     moments.on_event(2, Instant{200});
     moments.on_event(TraceEvent{.number = 2, .at = Instant{200}, .kind = TraceKind::Fault});

@@ -20,6 +20,7 @@ class LibraryStory : public testing::Test {
         uint32_t vote = 0;
         std::vector<uint64_t> log = {};  // the term of each entry
         uint64_t applied = 0;
+        bool wins = false;
     };
 
     void next_event() {
@@ -36,6 +37,7 @@ class LibraryStory : public testing::Test {
                                   .role = state.role,
                                   .current_term = Term(state.term),
                                   .vote = ServerId(state.vote),
+                                  .wins = state.wins,
                                   .first_index = LogIndex(1),
                                   .last_index = LogIndex(state.log.size()),
                                   .last_applied = LogIndex(state.applied),
@@ -82,6 +84,48 @@ TEST_F(LibraryStory, MarksAVoteForAnOlderLog) {
     shows(1, {Role::Leader, 3, 1, {1, 1, 1, 1, 3}});
     EXPECT_THAT(story(kLeaderCompleteness),
                 HasSubstr("server 2 votes for server 1 in term 3\n^ wrong its own log is newer"));
+}
+
+TEST_F(LibraryStory, CountsAndMarksOnlyAVoteThatHasArrived) {
+    shows(1, {Role::Follower, 2, 0, {1}});
+    shows(1, {Role::Candidate, 3, 1, {1}});
+    for (const uint32_t voter : {2U, 3U}) {
+        shows(voter, {Role::Follower, 2, 0, {1, 2}});
+        gets(voter, 1, "Vote{term:3 index:1 log_term:1}", {Role::Follower, 3, 1, {1, 2}});
+    }
+    sends(2, 1, "VoteReply{}");
+    gets(1, 2, "AppendReply{}", {Role::Candidate, 3, 1, {1}});
+    gets(1, 3, "VoteReply{}", {Role::Candidate, 3, 1, {1}});
+    shows(1, {.role = Role::Leader, .term = 3, .vote = 1, .log = {1}, .wins = true});
+    EXPECT_THAT(story(kLeaderCompleteness), HasSubstr("leads term 3, elected by 3\n"));
+    EXPECT_THAT(story(kLeaderCompleteness), HasSubstr("server 3 votes for server 1 in term 3\n^"));
+}
+
+TEST_F(LibraryStory, NamesNoVoterIfEitherMessageMayBeTheVote) {
+    shows(1, {Role::Candidate, 3, 1, {1}});
+    for (const uint32_t voter : {2U, 3U}) {
+        shows(voter, {Role::Follower, 3, 1, {1}});
+        gets(1, voter, "", {Role::Candidate, 3, 1, {1}});
+    }
+    shows(1, {.role = Role::Leader, .term = 3, .vote = 1, .log = {1}, .wins = true});
+    EXPECT_THAT(story(kLeaderCompleteness), HasSubstr("leads term 3\n"));
+}
+
+TEST_F(LibraryStory, NamesTheCrashThatHasLostTheEntryAndNoOther) {
+    const auto crashes = [&](const std::string& loss) {
+        next_event();
+        moments_.on_crash(ServerId(3));
+        moments_.on_library_loss(ServerId(3), loss);
+        moments_.on_start({.id = ServerId(3)}, {});
+        shows(3, {Role::Follower, 2, 0, {1}});
+    };
+    shows(3, {Role::Follower, 2, 0, {1, 2}});
+    crashes("the entry");
+    crashes("something else");
+    shows(2, {Role::Follower, 3});
+    const std::string text = story(kMonotonic, {{ServerId(2)}, {LogIndex(2)}});
+    EXPECT_THAT(text, HasSubstr("server 3 crashes, which loses the entry"));
+    EXPECT_THAT(story(kVoteTruth), Not(HasSubstr("crashes")));
 }
 
 TEST_F(LibraryStory, DoesNotBlameAVoterThatWasToldOfANewerLog) {

@@ -2,7 +2,47 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace wavetank {
+namespace {
+
+void add_copies(const Inode& file, const std::string& path, const WantedPair& wanted,
+                std::vector<CopyInFile>* copies) {
+    constexpr uint64_t kPartBytes = 256 << 10;
+    const FileContent& content = file.data.seen;
+    const uint64_t before = wanted.key.size() + wanted.gap_max;
+    for (uint64_t begin = 0; begin < content.size(); begin += kPartBytes) {
+        const std::string part = content.text(begin, kPartBytes + wanted.value.size() - 1);
+        for (std::size_t at = 0; (at = part.find(wanted.value, at)) != std::string::npos; ++at) {
+            const uint64_t offset = begin + at;
+            const uint64_t size = std::min(offset, before);
+            if (content.text(offset - size, size).contains(wanted.key))
+                copies->push_back({file.number, offset, path});
+        }
+    }
+}
+
+// False if the files are too large.
+bool search_below(const Inode& folder, const WantedPair& wanted, FoundCopies* found) {
+    constexpr uint64_t kBytesMax = 1 << 30;
+    for (const auto& [name, inode] : folder.entries) {
+        if (inode->is_folder() && !search_below(*inode, wanted, found)) return false;
+        if (!S_ISREG(inode->mode) || inode->is_in_memory || inode->source != Inode::Source::Server)
+            continue;
+        found->bytes += inode->data.seen.size();
+        if (found->bytes > kBytesMax) return false;
+        add_copies(*inode, path_for_people(folder, name), wanted, &found->copies);
+    }
+    return true;
+}
+
+}  // namespace
+
+std::optional<FoundCopies> LibraryFiles::search(const WantedPair& wanted) const {
+    FoundCopies found;
+    return search_below(root_, wanted, &found) ? std::optional(std::move(found)) : std::nullopt;
+}
 
 // Null unless a regular file has this name.
 InodeRef LibraryFiles::file_named(const char* name) const {

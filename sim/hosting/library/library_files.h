@@ -7,6 +7,7 @@
 
 #include "sim/hosting/library/library_disk.h"
 #include "sim/hosting/library/library_linux.h"
+#include "sim/observe/host_watcher.h"
 
 namespace wavetank {
 
@@ -27,6 +28,9 @@ class LibraryFiles {
     int64_t file_size(const char* name);
     int list_files(wt_bytes* names);
 
+    // In all folders of the disk; see FileSearch.
+    std::optional<FoundCopies> search(const WantedPair& wanted) const;
+
  private:
     bool refuses_write() { return is_told_of_errors_ && disk_.fails_write(); }
     bool refuses_read() { return is_told_of_errors_ && disk_.fails_read(); }
@@ -38,6 +42,7 @@ class LibraryFiles {
     LibraryLinux& linux_;
     const bool is_told_of_errors_;
     const InodeRef folder_ = linux_.first_working_folder();
+    const Inode& root_ = *folder_->parent;
     std::string names_;  // returned by list_files
 };
 

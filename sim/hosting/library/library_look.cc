@@ -8,6 +8,7 @@
 #include "sim/hosting/library/library_server.h"
 #include "sim/hosting/library/library_words.h"
 #include "sim/hosting/library/threaded_library.h"
+#include "sim/world/shown_facts.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -39,6 +40,10 @@ void LibraryServer::hide() {
 }
 
 void LibraryServer::look() {
+    if (auto* watcher = dynamic_cast<HostWatcher*>(world_.trace_sink())) {
+        watcher->on_host(node_.id(), node_.clock().local(world_.now()) - world_.now(),
+                         [this](const WantedPair& wanted) { return files_.search(wanted); });
+    }
     if (!start_.library->has_started(start_.server)) return hide();
     const wt_state before = seen_;
     wt_state now{};
@@ -102,7 +107,7 @@ void LibraryServer::look_at_log() {
 
 void LibraryServer::show(const wt_state& before, bool is_behind) {
     if (world_.tracing()) {
-        std::string changes = changes_between(before, seen_, can_.shows_only_applied);
+        std::string changes = changes_between(before, seen_, !ShownFacts::of(can_).log_end);
         if (!changes.empty()) trace(TraceKind::Wake, std::move(changes));
     }
     const bool new_term = seen_.term != before.term;

@@ -10,6 +10,7 @@
 #include "core/base/text.h"
 #include "sim/hosting/library/library_server.h"
 #include "sim/hosting/loader/system_call_trap.h"
+#include "sim/world/shown_facts.h"
 #include "sim/world/stuck_mark.h"
 #include "sim/world/world.h"
 
@@ -37,9 +38,10 @@ std::string LibraryServer::describe() const {
     if (!start_.library->has_started(start_.server))
         return fmt::format("  has not returned from wavetank_create{}\n{}", paused, threads);
     const ServerFacts now = facts();
-    if (!can_.shows_state && !now.term) return fmt::format("  runs{}\n{}", paused, threads);
+    if (!can_.shows_log && !now.term) return fmt::format("  runs{}\n{}", paused, threads);
     const std::string log =
-        can_.shows_only_applied
+        !ShownFacts::of(can_).commit ? "log: not shown"
+        : !ShownFacts::of(can_).log_end
             ? fmt::format("has applied up to {}", now.applied.value())
             : fmt::format("members: {}\n  log: up to {}, committed {}, applied {}",
                           now.members.to_string(), now.last.value(), now.commit.value(),
@@ -118,24 +120,26 @@ std::string LibraryServer::words_of_message(const std::string& bytes) {
 }
 
 // For example "writes to 'log', the renaming of 'new' to 'vote'". A server that stops again in its
-// start still suffers from the earlier loss, so that is named, too.
+// start still suffers from the earlier loss, so the trace names that, too.
 void LibraryServer::tell_losses(std::vector<std::string> losses) {
     constexpr std::size_t kNamedMax = 4;
-    if (!world_.tracing()) return;
-    for (std::string& loss : losses) {
-        if (std::ranges::count(losses_, loss) == 0) losses_.push_back(std::move(loss));
-    }
-    std::vector<std::string> parts = losses_;
-    if (parts.empty()) return;
-    if (parts.size() > kNamedMax + 1) {
-        parts.resize(kNamedMax);
-        parts.push_back(fmt::format("{} more changes", losses_.size() - kNamedMax));
-    }
-    const std::string words = fmt::format("{}", fmt::join(parts, ", "));
+    if (!world_.tracing() || (losses.empty() && losses_.empty())) return;
+    const auto listed = [](std::vector<std::string> parts) {
+        if (const std::size_t all = parts.size(); all > kNamedMax + 1) {
+            parts.resize(kNamedMax);
+            parts.push_back(fmt::format("{} more changes", all - kNamedMax));
+        }
+        return fmt::format("{}", fmt::join(parts, ", "));
+    };
+    std::erase_if(losses_, [&](const auto& old) { return std::ranges::contains(losses, old); });
+    std::string words = "its crash loses " + (losses.empty() ? "nothing" : listed(losses));
+    if (!losses_.empty()) words += "; an earlier one has lost " + listed(losses_);
     World::TraceLine line{TraceKind::Wake, node_.id(), {}};
     line.topic = TraceTopic::CrashLoss;
-    world_.trace(std::move(line), "its crash loses " + words);
-    if (world_.observer() != nullptr) world_.observer()->on_library_loss(node_.id(), words);
+    world_.trace(std::move(line), words);
+    if (world_.observer() != nullptr && !losses.empty())
+        world_.observer()->on_library_loss(node_.id(), listed(losses));
+    losses_.insert(losses_.end(), losses.begin(), losses.end());
 }
 
 void LibraryServer::trace(TraceKind kind, std::string words) {

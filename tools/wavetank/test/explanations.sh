@@ -37,7 +37,21 @@ tell run 1 'liveness { caught_up_within: "1ms" } duration: "2s" options { entrie
 says 'sends server 3: ' && says 'server 3 is follower'
 
 tell run 1 'duration: "1s" liveness { leader_within: "20ms" } step { at: "500ms" crash { target { all: true } } }'
-says 'crash; down for'
+says 'crash; down for' && says 'has heard no server since its restart'
+
+tell run 1 'duration: "1s" liveness { leader_within: "20ms" } clock { server: 2 offset: "2160000s" }
+    step { at: "500ms" crash { target { all: true } } }'
+says 'clocks server 2 is 25 days ahead'
+
+# The details of one seed do not stand for others.
+echo 'story: "x" step { at: "1s" expect { metric: OPERATIONS_OK max: 1 } }' >a.textproto
+ends 1 run a.textproto --seeds 1..4 --out failures
+says '^FAILED a.textproto, seeds 1..4: timeline: in seed 1: '
+grep -qF "in the folder $(pwd -P)" failures/*-1/reproduce.txt || fail 'the commands have no folder'
+
+echo 'story: "x" duration: "500ms" liveness { bare_majority_first: true }' >a.textproto
+ends 0 replay 1 a.textproto
+says 's  until a client is served, server . [a-z]'
 
 # Random faults are tried one by one, also beside steps that wait.
 tell explain 0 'duration: "1s" nemesis { crash_leader: 1 clock_drift: 3 interval { constant: "200ms" } }
