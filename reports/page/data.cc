@@ -60,6 +60,11 @@ std::pair<std::string, std::string> headline_and_note(const Finding& finding) {
     return {line.substr(0, open), sentence(line.substr(open + 2, line.size() - open - 3))};
 }
 
+std::string further_lines(const Finding& finding) {
+    const std::size_t end = finding.message.find('\n');
+    return end == std::string::npos ? "" : printable(finding.message.substr(end + 1));
+}
+
 json steps_json(const std::vector<ShownStep>& steps) {
     return column(steps, [](const ShownStep& step) {
         return json{{"title", sentence(step.title)},
@@ -154,7 +159,10 @@ json log_json(const State& state) {
 }
 
 json states_json(const std::vector<State>& states, Table* logs, Table* members) {
-    const auto role = [](const State& s) { return s.role ? static_cast<int>(*s.role) + 1 : 0; };
+    constexpr int kNotShown = static_cast<int>(Role::Leader) + 2;
+    const auto role = [](const State& s) {
+        return !s.role ? 0 : s.is_shown ? static_cast<int>(*s.role) + 1 : kNotShown;
+    };
     return {
         {"mark", differences(states, [](const State& s) { return s.mark; })},
         {"role", column(states, role)},
@@ -168,6 +176,18 @@ json states_json(const std::vector<State>& states, Table* logs, Table* members) 
         {"log", column(states, [&](const State& s) { return logs->number_of(log_json(s)); })},
         {"members", column(states, [&](const State& s) { return members->number_of(s.members); })},
     };
+}
+
+// No flag says whether a library shows its votes. One that does has shown some.
+json shown_json(const Recording& recording) {
+    const auto has_voted = [](const auto& server) {
+        return std::ranges::any_of(server.second, [](const State& s) { return !!s.voted_for; });
+    };
+    const ShownFacts& shown = recording.shown;
+    return {{"entries", shown.entries},
+            {"logEnd", shown.log_end},
+            {"commit", shown.commit},
+            {"vote", shown.log_end && std::ranges::any_of(recording.states, has_voted)}};
 }
 
 json timeline_json(const FailedTimeline& timeline) {
@@ -286,6 +306,7 @@ json finding_json(const Recording& recording, const Finding& finding, uint32_t m
             {"headline", headline},
             {"note", note},
             {"message", printable(finding.message)},
+            {"history", finding.oracle == kLinearizabilityRule ? further_lines(finding) : ""},
             {"rule", rule},
             {"blamed", blamed_message(recording, finding, mark)},
             {"commits", column(dispute.commits, commit)},
@@ -330,6 +351,9 @@ std::string data_of_page(const Session& session, const RunEntry& entry, const Re
                         })},
         {"replay", replay_command_line(session, entry)},
         {"run", reproduction_command(session, entry)},
+        {"folder", folder_of_commands()},
+        {"warnings", column(recording.warnings, sentence)},
+        {"shown", shown_json(recording)},
         {"finding", finding == nullptr ? json() : finding_json(recording, *finding, last_mark)},
         {"timeline", timeline == nullptr ? json() : timeline_json(*timeline)},
         {"timed", finding == nullptr || kind_of(finding->oracle) == RuleKind::Liveness ||

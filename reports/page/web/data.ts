@@ -16,6 +16,7 @@ export type Entry = [number, number, string, number, number];
 export interface Finding {
   oracle: string; headline: string; note: string; message: string; rule: string; facts: [string, string, number][];
   server: number; index: number; first: number; last: number; own: number; chosen: number;
+  history: string;  // the operations on a key that no order explains, as lines; may be empty
   blamed: number;  // the message that has arrived in its event; -1: none
   commits: [number, number, number, number][];  // first index, last index and term, and the event of their first commit
   commands: Entry[];  // of clients, where the logs differ
@@ -48,6 +49,10 @@ export interface Data {
   whole: number;  // the last event that has ended; the process has died in a later one
   gaps: [number, number, number][];  // the mark that follows, and the first and last event that are left out
   replay: string; run: string;  // commands
+  folder: string;  // in which they work
+  warnings: string[];  // about settings of the scenario
+  // What the servers show. The other fields of their states mean nothing. Without `logEnd`, a commit index is only a lower bound.
+  shown: { entries: boolean; logEnd: boolean; commit: boolean; vote: boolean };
   finding: Finding | null;
   timeline: Timeline | null;  // only if a step of the scenario has failed
   steps: Step[];

@@ -53,7 +53,7 @@ function names(context: Context, scene: Scene): void {
     context.font = font(theme, 12);
     context.fillStyle = theme.soft;
     const role = short && state.paused ? 'paused' : roleText(state);
-    context.fillText(state.role === Role.Down || state.paused || short ? role : `${role}, term ${state.term}`, 0, y + (short ? 13 : 15));
+    context.fillText(state.role === Role.Down || state.role === Role.NotShown || state.paused || short ? role : `${role}, term ${state.term}`, 0, y + (short ? 13 : 15));
   }
 }
 
@@ -85,8 +85,8 @@ function lives(context: Context, scene: Scene): void {
         context.setLineDash([]);
         continue;
       }
-      const thick = life.role === Role.Leader ? 11 : life.role === Role.Follower ? 2 : 5;
-      context.fillStyle = life.role === Role.Leader ? theme[which] : theme[`${which}Line`];
+      const thick = life.role === Role.Leader ? 11 : life.role === Role.Follower || life.role === Role.NotShown ? 2 : 5;
+      context.fillStyle = life.role === Role.NotShown ? theme.faint : life.role === Role.Leader ? theme[which] : theme[`${which}Line`];
       context.fillRect(from, y - thick / 2, to - from, thick);
       if (life.paused) pause(context, scene, from, to, y);
     }

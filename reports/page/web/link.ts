@@ -25,7 +25,7 @@ function firstSelection(run: Run): Selection {
 // `missing`: the linked event, if the page does not have it; otherwise 0.
 export function readLink(run: Run): View & { missing: number } {
   const given = new URLSearchParams(location.hash.slice(1)), { steps, finding } = run.data;
-  const numbers = (name: string) => (given.get(name)?.match(/\d+(\.\d+)?/g) ?? []).map(Number);
+  const numbers = (name: string) => (given.get(name)?.replace(/,(?=\d{3}\b)/g, '').match(/\d+(\.\d+)?/g) ?? []).map(Number);
   const [event] = numbers('event'), [at] = numbers('at'), [line] = numbers('line'), [server] = numbers('server');
   const [from, to] = numbers('zoom'), [index, term] = numbers('entry');
   const exact = run.event.findIndex((each, m) => each === event && run.server[m] === at);

@@ -2,15 +2,16 @@
 import type { Data, Entry, Finding } from './data';
 
 export const enum Kind { Message, Timer, Disk, Request, Start, Crash, Fault, Check }
-export const enum Role { Down, Follower, PreCandidate, Candidate, Leader }
-export const kRoles = ['down', 'follower', 'pre-candidate', 'candidate', 'leader'];
+export const enum Role { Down, Follower, PreCandidate, Candidate, Leader, NotShown }
+export const kRoles = ['down', 'follower', 'pre-candidate', 'candidate', 'leader', 'running'];
 
 export interface State {
   role: Role; paused: boolean; term: number; vote: number; base: number; last: number; commit: number; applied: number;
   log: number[]; members: string;
 }
 
-export const roleText = (state: State) => `${state.paused ? 'paused ' : ''}${kRoles[state.role]}`;
+export const roleText = (state: State) => state.paused && state.role === Role.NotShown ? 'paused'
+  : `${state.paused ? 'paused ' : ''}${kRoles[state.role]}`;
 
 // How many of the sorted numbers are at most `value`.
 export function upTo(sorted: ArrayLike<number>, value: number): number {
@@ -45,7 +46,7 @@ export interface LifeEvent { mark: number; server: number; what: string }
 const kLinkChangesMax = 6;
 
 const kNoFinding: Finding = {
-  oracle: '', headline: '', note: '', message: '', rule: '', facts: [], server: 0, index: 0, first: 0, last: 0, own: 0, chosen: 0,
+  oracle: '', headline: '', note: '', message: '', history: '', rule: '', facts: [], server: 0, index: 0, first: 0, last: 0, own: 0, chosen: 0,
   blamed: -1, commits: [], commands: [], lost: 0,
 };
 

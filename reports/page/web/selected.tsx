@@ -1,5 +1,6 @@
 // The life of the entry that was clicked, or the state of the server.
-import { roleText, Run } from './model';
+import { Fragment } from 'preact';
+import { Role, roleText, Run, State } from './model';
 import { bands } from './network';
 
 export type Selection = { index: number; term: number } | { server: number };
@@ -28,18 +29,33 @@ function EntryLife({ run, at, index, term, go }: Props & { index: number; term: 
     </section>);
 }
 
+const kNotShown = 'not shown';
+
+// The rows of the panel. A server that is down has those of its last moment.
+function factsOf(run: Run, state: State): [string, string][] {
+  const { shown } = run.data, isKnown = state.role !== Role.NotShown && (state.term > 0 || shown.entries);
+  const role = state.role === Role.Down ? 'down' : isKnown ? roleText(state) : `${kNotShown}${state.paused ? ', paused' : ''}`;
+  const log = (state.last > state.base ? `entries ${state.base + 1} to ${state.last}` : 'no entries') +
+    (state.base > 0 ? `, after a snapshot up to ${state.base}` : '');
+  const hasLog = isKnown && shown.logEnd, hasBound = isKnown && shown.commit && state.commit > 0;
+  return [
+    ['role', role],
+    ['term', isKnown ? `${state.term}` : kNotShown],
+    ['vote', isKnown && state.vote ? `for server ${state.vote}` : isKnown && shown.vote ? 'none in this term' : kNotShown],
+    ['log', hasLog ? log : kNotShown],
+    ['committed', hasLog ? `up to ${state.commit}, applied up to ${state.applied}` : hasBound ? `at least up to ${state.commit}` : kNotShown],
+    ['members', hasLog ? state.members : kNotShown],
+  ];
+}
+
 function ServerState({ run, at, server }: Props & { server: number }) {
   const state = run.state(server, at);
   return (
     <section class="selected">
       <h2>Server {server} <small>{run.moment(at)}</small></h2>
-      {!state ? <p>has not started yet</p> : (
+      {!state ? <p>has shown nothing yet</p> : (
         <dl>
-          <dt>role</dt><dd>{roleText(state)}{state.role > 0 && ` in term ${state.term}`}</dd>
-          <dt>vote</dt><dd>{state.vote ? `for server ${state.vote}` : 'none in this term'}</dd>
-          <dt>log</dt><dd>{state.last > state.base ? `entries ${state.base + 1} to ${state.last}` : 'no entries'}{state.base > 0 && `, after a snapshot up to ${state.base}`}</dd>
-          <dt>committed</dt><dd>up to {state.commit}, applied up to {state.applied}</dd>
-          <dt>members</dt><dd>{state.members}</dd>
+          {factsOf(run, state).map(([name, fact]) => <Fragment key={name}><dt>{name}</dt><dd>{fact}</dd></Fragment>)}
           <dt>links</dt><dd>{bands(run, server).find(({ from, to }) => from <= at && at < to)?.text ?? 'no known cut or clog'}</dd>
         </dl>)}
     </section>);

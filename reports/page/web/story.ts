@@ -49,16 +49,17 @@ function lostMessage(context: Context, theme: Theme, x0: number, y0: number, x1:
   cross(context, x1, y1, 3.5);
 }
 
-// Every crash, also one that the story does not tell, as far as there is room.
+// Every crash and restart, also one that the story does not tell, as far as there is room.
 function crashes(context: Context, scene: Scene): void {
   const { run, axis, theme } = scene;
   context.strokeStyle = theme.ink;
-  context.lineWidth = 2.5;
   for (const server of run.servers) {
     let free = -Infinity;
     for (const m of run.of[server]) {
+      if (run.kind[m] === Kind.Start && run.event[m] > 0 && axis.x(m) >= free - 5) start(context, theme, axis.x(m), laneY(scene, server));
       if (run.kind[m] !== Kind.Crash) continue;
       const x = axis.x(m);
+      context.lineWidth = 2.5;
       if (x < free && !run.stepOf.has(m)) continue;
       cross(context, x, laneY(scene, server), 6);
       free = x + 16;
@@ -66,19 +67,29 @@ function crashes(context: Context, scene: Scene): void {
   }
 }
 
+function start(context: Context, theme: Theme, x: number, y: number): void {
+  context.beginPath();
+  context.arc(x, y, 5, 0, 7);
+  context.fillStyle = theme.ground;
+  context.strokeStyle = theme.ink;
+  context.lineWidth = 2;
+  context.fill();
+  context.stroke();
+}
+
 function marks(context: Context, scene: Scene): void {
   const { run, axis, theme } = scene;
   for (const m of run.story) {
     if (!run.server[m] || run.kind[m] === Kind.Crash) continue;
     const x = axis.x(m), y = laneY(scene, run.server[m]);
-    context.strokeStyle = theme.ink;
-    const start = run.kind[m] === Kind.Start;
+    if (run.kind[m] === Kind.Start) {
+      start(context, theme, x, y);
+      continue;
+    }
     context.beginPath();
-    context.arc(x, y, start ? 5 : 3.5, 0, 7);
-    context.fillStyle = start ? theme.ground : theme.ink;
+    context.arc(x, y, 3.5, 0, 7);
+    context.fillStyle = theme.ink;
     context.fill();
-    context.lineWidth = 2;
-    if (start) context.stroke();
   }
 }
 

@@ -209,6 +209,7 @@ async function testCommand() {
   await press('c');
   assert.match(await value('window.copied'), /wavetank run .*--seed \d+/);
   assert.equal(await value('window.copied'), await text('.again code'));
+  assert.match(await text('.again dt'), / in \//, 'the page names the folder of the command');
 }
 
 async function testPhone() {
@@ -220,7 +221,7 @@ async function testPhone() {
 async function testLongPause() {
   assert.match(await text('.selected dl') + (await painted()).map((label) => label.text), /paused/);
   assert.match(await text('.cut'), /Of the events before [\d,]+, the page has only/);
-  await open(file, '#event=5000');
+  await open(file, '#event=5,000');
   assert.match(await text('.missing'), /Event 5,000 is not on this page.*--narrate 5000\.\.5000/);
   assert((await painted()).some((label) => label.text.endsWith('events left out')));
 }
@@ -230,6 +231,20 @@ async function testOutage() {
   assert.match(await text('.facts'), /and 11 more$/);
   await click('.facts .more');
   assert.match(await text('.facts'), /Server 13/);
+  await click('.facts .more');
+  assert.doesNotMatch(await text('.facts'), /Server 13/);
+  assert.match(await text('.warning'), /leader_within/);
+  assert.match(await text('.steps'), /since its restart/);
+}
+
+// An executable that prints no state has lost a write.
+async function testLostWrite() {
+  assert.doesNotMatch(await text('h1'), /___/);
+  assert.match(await text('.history'), /client \d+ #\d+ .* s\].*<--/);
+  assert.match(await text('.logs tbody tr'), /not shown$/);
+  await click('.logs th button');
+  assert.match(await text('.selected dl'), /^rolenot showntermnot shownvotenot shownlognot showncommittednot shown/);
+  assert(!(await painted()).some((label) => /follower|leader|term/.test(label.text)), 'no lane has a role');
 }
 
 async function testFailure() {
@@ -241,6 +256,7 @@ async function testFailure() {
   await testLink();
   await testPhone();
   await open(file);
+  if (file.includes('lost_write')) await testLostWrite();
   if (name.includes('outage')) await testOutage();
   if (name.includes('long_pause')) await testLongPause();
 }
