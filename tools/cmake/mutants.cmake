@@ -117,5 +117,7 @@ endforeach()
 
 add_test(NAME mutants_fit COMMAND ${CMAKE_SOURCE_DIR}/tools/mutants --check)
 add_test(NAME mutants_story_rules COMMAND python3 -B ${CMAKE_SOURCE_DIR}/tools/story_rules_test.py)
+add_test(NAME stories_are_true COMMAND python3 -B ${CMAKE_SOURCE_DIR}/tools/story_truth_test.py $<TARGET_FILE:wavetank>
+         $<TARGET_FILE_DIR:student_with_bug>)
 add_test(NAME mutants COMMAND ${CMAKE_SOURCE_DIR}/tools/mutants --quick --build ${CMAKE_BINARY_DIR})
 set_tests_properties(mutants PROPERTIES LABELS slow TIMEOUT 900 RUN_SERIAL ON)
