@@ -39,6 +39,10 @@ void LibraryServer::hide() {
 }
 
 void LibraryServer::look() {
+    if (auto* watcher = dynamic_cast<HostWatcher*>(world_.trace_sink())) {
+        watcher->on_host(node_.id(), node_.clock().local(world_.now()) - world_.now(),
+                         [this](const WantedPair& wanted) { return files_.search(wanted); });
+    }
     if (!start_.library->has_started(start_.server)) return hide();
     const wt_state before = seen_;
     wt_state now{};
