@@ -147,7 +147,7 @@ bool timeouts_differ_enough(const Setup& setup) {
 // Empty if a correct cluster serves its clients in a limited time.
 std::string why_waits_are_unlimited(const Setup& setup) {
     if (const Capabilities can = setup.system.can(); !can.replaces_leaders) {
-        if (setup.system.is_executable()) return "the timeouts of the executable are not known";
+        if (setup.system.is_executable()) return "an executable promises no time for a failover";
         const std::string reason = "the timeouts of the library are not known";
         if (missing_promise_of_service(can) == CheckReason::Other) return reason;
         return reason + "; if it takes them from the host and has check-quorum, " +

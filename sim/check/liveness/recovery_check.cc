@@ -328,11 +328,12 @@ void RecoveryCheck::write_if_needed() {
 }
 
 // Each member of a Raft answers its leader. A refusal to a client shows less, because it may come
-// from another thread or program.
+// from another thread or program. Two phases ask for this, so a greeting at the start is too
+// little.
 ServerId RecoveryCheck::silent_member() const {
     if (!can_.shows_life || world_.servers() == 1) return {};
     for (const ServerId id : present_configuration(world_).all()) {
-        if (world_.node(id.value() - 1).last_message() < began_) return id;
+        if (world_.node(id.value() - 1).last_message() < entered_) return id;
     }
     return {};
 }

@@ -103,7 +103,7 @@ class RecoveryCheck {
     // Null if they must succeed.
     const char* why_no_admin_requests() const;
     void write_if_needed();
-    // The first member that has sent nothing to another one in the recovery; zero if there is none.
+    // The first member that has sent nothing to another one in this phase; zero if there is none.
     ServerId silent_member() const;
     Stall stall() const;
     Stall failure() const;  // after has_failed

@@ -32,12 +32,19 @@ std::string without_size(std::string words) {
 constexpr std::size_t kSeenMax = 16;
 constexpr std::size_t kDescriptionBytesMax = 100;
 
+Duration heartbeat_interval_of(const Setup& setup) {
+    const Options& options = setup.options;
+    if (!setup.system.is_executable()) return options.heartbeat_interval;
+    return milliseconds(
+        placeholders_for(options.election_timeout_min, options.heartbeat_interval).heartbeat_ms);
+}
+
 }  // namespace
 
 RetryLoops::RetryLoops(const Setup& setup, World& world)
     : world_(world),
       first_delay_(setup.options.election_timeout_min / 32),
-      heartbeat_interval_(setup.options.heartbeat_interval) {
+      heartbeat_interval_(heartbeat_interval_of(setup)) {
     const RoundTrip trip = slowest_round_trip(setup);
     if (trip.link > first_delay_ || trip.queue > Duration()) first_delay_ = {};
     const Capabilities& can = world.node(0).capabilities();

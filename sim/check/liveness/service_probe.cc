@@ -65,6 +65,7 @@ ServiceProbe::ServiceProbe(const Setup& setup, World& world, Clients& clients, u
     std::vector<ServerId> members = present_configuration(world).all();
     std::erase_if(members, [&](ServerId id) { return !world.node(id.value() - 1).running(); });
     first_ = members.empty() ? ServerId(1) : members[seed % members.size()];
+    if (setup.system.can().shows_life && members.size() > 2) members_ = std::move(members);
     note_server(client_.attempt());
     plan(setup.workload.value_bytes);
 }
@@ -92,7 +93,8 @@ void ServiceProbe::plan(uint32_t value_bytes) {
     const auto unused = static_cast<uint32_t>(clients_.probe().value() + 1);
     for (const auto& [kind, call] : sample_calls(workload, world_.chance(), unused))
         add(kind, call);
-    if (workload.keep_alive > Duration())
+    // A store has no sessions, so none of its servers would see this request.
+    if (workload.keep_alive > Duration() && setup_.system.can().uses_our_machine)
         left_.push_back({"keep-alive", {.first = first_, .keeps_alive = true}});
 }
 
@@ -160,21 +162,43 @@ void ServiceProbe::take(const Client::Attempt& attempt) {
     if (left_.empty() && first_serves_) left_.swap(ignored_);
 }
 
+// The leader may change during a round, so each round counts alone.
+void ServiceProbe::take_roll_call(const Client::Attempt& attempt) {
+    const ServerId asked = members_.at(called_++);
+    if (!attempt.first_reply && attempt.served_by != asked) silent_.push_back(last_silent_ = asked);
+    if (called_ < members_.size()) return;
+    if (silent_.empty() || silent_.size() + 1 >= members_.size()) members_.clear();
+    patience_ = std::min(patience_ * 2, patience_max_);
+    silent_.clear();
+    called_ = 0;
+}
+
 std::size_t ServiceProbe::advance() {
-    if (!client_.free()) return left_.size();
+    const auto left = [this] { return left_.size() + (members_.empty() ? 0 : 1); };
+    if (!client_.free()) return left();
     if (std::exchange(is_asking_, false)) {
-        take(client_.attempt());
+        left_.empty() ? take_roll_call(client_.attempt()) : take(client_.attempt());
         next_at_ = world_.now() + pause_;
     }
-    if (left_.empty() || world_.now() < next_at_) return left_.size();
+    if (left() == 0 || world_.now() < next_at_) return left();
+    is_asking_ = true;
+    if (left_.empty()) {
+        client_.invoke({.command = call_of({KvFunction::Get, "probe"}),
+                        .first = members_.at(called_),
+                        .patience = patience_});
+        return left();
+    }
     Client::Extra& operation = small_write_ ? *small_write_ : left_.front().operation;
     operation.patience = patience_;
     client_.invoke(operation);
-    is_asking_ = true;
-    return left_.size();
+    return left();
 }
 
 std::string ServiceProbe::missing() const {
+    if (left_.empty()) {
+        return fmt::format("server {}, unlike others, replied to no client",
+                           (last_silent_ ? last_silent_ : members_.at(called_)).value());
+    }
     constexpr std::size_t kLargeBytes = 64;
     const Request& request = left_.front();
     const std::size_t bytes = request.operation.command.body.size();
@@ -186,6 +210,7 @@ std::string ServiceProbe::missing() const {
 }
 
 std::string ServiceProbe::advice() const {
+    if (left_.empty()) return "";
     const WorkloadSetup& workload = setup_.workload;
     const Request& request = left_.front();
     if (setup_.system.empty() || !request.was_refused || workload.value_bytes == 0) return "";

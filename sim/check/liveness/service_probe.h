@@ -6,6 +6,9 @@
 // not stay silent. Only a follower that serves no request at all may ignore clients. A store gets a
 // write only once, so one that this member has neither done nor refused is made again at another.
 //
+// The servers of an executable then get one read each. If two of them reply, its followers do, and
+// so all must.
+//
 // With WorkloadSetup::size_may_be_refused, the probe starts again with small values if the size is
 // refused. Followers refuse everything, so that needs a proof: within one term, one server serves a
 // request, refuses the large write, and then serves a smaller one. A limit must not shrink, so
@@ -16,6 +19,7 @@
 #include <deque>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/setup/setup.h"
 #include "sim/workload/clients.h"
@@ -51,6 +55,7 @@ class ServiceProbe {
     void plan(uint32_t value_bytes);
     void take(const Client::Attempt& attempt);
     bool take_from_first(const Client::Attempt& attempt);
+    void take_roll_call(const Client::Attempt& attempt);
     void note_server(const Client::Attempt& attempt);
     void try_small_write(const Client::Attempt& failed);
     void take_small_write(const Client::Attempt& attempt);
@@ -60,7 +65,11 @@ class ServiceProbe {
     World& world_;
     Client& client_;
     std::deque<Request> left_;
-    std::deque<Request> ignored_;  // by the first server
+    std::deque<Request> ignored_;    // by the first server
+    std::vector<ServerId> members_;  // that get a read at the end; empty after that
+    std::size_t called_ = 0;         // of them, in the present round
+    std::vector<ServerId> silent_;   // in that round
+    ServerId last_silent_;
     ServerId first_;
     bool first_serves_ = false;
     bool is_asking_ = false;

@@ -120,7 +120,7 @@ void ExecutableServer::receive(std::string_view message) {
 // If no server shows its role, the one that has answered last counts as the leader. Only random
 // faults aim at it.
 wt_state ExecutableServer::state() const {
-    if (run_.printed.report && !status_.is_reported()) return {.role = WT_NOT_KNOWN_YET};
+    if (run_.traits.reports && !status_.is_reported()) return {.role = WT_NOT_KNOWN_YET};
     wt_state state = status_.state();
     if (state.term == 0 && !run_.traits.shows_leaders)
         state.role = run_.last_to_answer == host_->id ? WT_LEADER : WT_FOLLOWER;
@@ -183,7 +183,7 @@ void ExecutableServer::note_open_port(long socket, bool of_server) {
 }
 
 // The descriptor may be anything. Another server has an address in 10.0.0.0/8, which IPv6 maps to
-// the end of its own.
+// the end of its own. It may also have a port of the loopback, which only the node knows.
 void ExecutableServer::note_sent_data(long descriptor) {
     if (last_message_ == Instant{wt_elapsed(host_)}) return;
     union {
@@ -197,7 +197,15 @@ void ExecutableServer::note_sent_data(long descriptor) {
     if (server_.call(call) != 0 || peer.v4.sin_family == AF_UNIX) return;
     const uint32_t address = ntohl(peer.v4.sin_family == AF_INET ? peer.v4.sin_addr.s_addr
                                                                  : peer.v6.sin6_addr.s6_addr32[3]);
-    if (address >> 24 == 10 && (address & 0xffffff) != host_->id) note_message();
+    if (address >> 24 != 10) {
+        has_written_to_loopback_ = true;
+    } else if ((address & 0xffffff) != host_->id) {
+        note_message();
+    }
+}
+
+void ExecutableServer::on_end_of_event(bool node_has_sent) {
+    if (std::exchange(has_written_to_loopback_, false) && node_has_sent) note_message();
 }
 
 void ExecutableServer::note_message() {

@@ -53,10 +53,11 @@ class ExecutableServer {
     void go_on();
     void ask(uint64_t request, const wt_operation& operation);
     void receive(std::string_view message);
+    void on_end_of_event(bool node_has_sent);
 
     wt_state state() const;
     OutputFacts output_facts() const {
-        return {status_.has_state(), status_.is_reported(), last_message_};
+        return {status_.has_state(), run_.traits.reports && status_.is_reported(), last_message_};
     }
 
  private:
@@ -105,6 +106,7 @@ class ExecutableServer {
     PrintedStatus status_;
     Duration wall_ahead_;
     std::optional<Instant> last_message_;
+    bool has_written_to_loopback_ = false;  // the server's own process, in this event
     bool has_disk_error_ = false;
     bool has_stopped_ = false;
 };

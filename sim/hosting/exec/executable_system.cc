@@ -40,6 +40,9 @@ void set_functions(bool is_ext4, SystemLibrary* library) {
     };
     library->look = [](void* server, wt_state* state) { *state = server_at(server).state(); };
     library->output_facts = [](void* server) { return server_at(server).output_facts(); };
+    library->on_end_of_event = [](void* server, bool has_sent) {
+        server_at(server).on_end_of_event(has_sent);
+    };
     const int traits = is_ext4 ? 0 : WT_EXACT_FOLDER_SYNCS;
     library->traits = [traits] { return traits | WT_PASSES_SYSTEM_CALLS; };
 }
@@ -128,8 +131,11 @@ void ExecutableSystem::add_checks_of_patterns(std::vector<wt_check>* all) const 
         seen.merge(kinds_of_facts(patterns[place]));
     for (std::size_t place = 0; place < patterns.size(); ++place) {
         const bool is_required = !std::ranges::includes(seen, kinds_of_facts(patterns[place]));
+        const char* unmatched = patterns[place].has("vote")
+                                    ? "no line has matched, with the {id} of a server as its vote"
+                                    : "no line has matched";
         all->push_back({about_patterns_[place].c_str(),
-                        run_->printed.patterns.contains(place) ? nullptr : "no line has matched",
+                        run_->printed.patterns.contains(place) ? nullptr : unmatched,
                         is_required ? WT_UNMET : 0});
     }
 }
@@ -139,6 +145,8 @@ std::vector<wt_check> ExecutableSystem::checks() {
     if (!run_->traits.cas) all.push_back({"compare-and-set", "the server does not have it", 0});
     if (!run_->traits.syncs_files)
         all.push_back({"errors of disks", "the server has synced no file in the trial run", 0});
+    if (run_->facts.states.size() > 1 && run_->facts.senders.empty())
+        all.push_back({"replication", "no server has sent anything to another one", WT_UNMET});
     add_checks_of_patterns(&all);
     uint64_t understood = 0;
     uint64_t not_understood = 0;

@@ -111,7 +111,7 @@ void PrintedStatus::on_match(std::size_t place, const TextPattern::Values& value
         role = role_named(name == "role" ? value : name.substr(name.find('=') + 1));
         if (!role) return;
     }
-    if (number("id", id_) != id_) return;
+    if (number("id", id_) != id_ || number("vote", 0) > servers_) return;
     kinds_.patterns.insert(place);
     kinds_.candidate |= role == WT_CANDIDATE;
     kinds_.follower |= role == WT_FOLLOWER;
@@ -129,7 +129,7 @@ void PrintedStatus::on_match(std::size_t place, const TextPattern::Values& value
     }
     if (role && !(role == WT_CANDIDATE && state_.role == WT_LEADER)) state_.role = *role;
     const uint64_t vote = number("vote", 0);
-    if (vote != 0 && vote <= servers_) state_.vote = static_cast<uint32_t>(vote);
+    if (vote != 0) state_.vote = static_cast<uint32_t>(vote);
 }
 
 }  // namespace wavetank

@@ -105,6 +105,8 @@ void LibraryLinux::end_event() {
     start_.is_in_event = false;
     if (server_.start_.has_ended || !calls_) return;
     start_.traffic = calls_->end_event();
+    if (const auto tell = server_.start_.library->on_end_of_event; tell && server_.running())
+        tell(server_.start_.server, start_.traffic.sends);
     // A timer that is no longer needed may fire. That is cheaper than moving it each time.
     Instant next = calls_->next_timer();
     // A kit's server has woken itself. If that took no time, a loop of refused connections would

@@ -69,6 +69,8 @@ class SystemLibrary {
     // For a system whose state comes from its output; otherwise null. Each state then counts as
     // spoken.
     OutputFacts (*output_facts)(void* server) = nullptr;
+    // For the same systems, after each event: whether its node has sent new data to another one.
+    void (*on_end_of_event)(void* server, bool has_sent) = nullptr;
     // See LinuxOptions::real_paths.
     std::vector<std::string> real_paths;
     std::optional<Duration> date;  // instead of kUsualDate
