@@ -136,14 +136,13 @@ void add_options_for_nobody(const Setup& setup, const char* block, const Options
     add_if(has_heartbeat && !can.takes_heartbeat_interval, "heartbeat_interval",
            "because the command has no {heartbeat_ms}; add that, or remove the setting");
     if (can.takes_other_options) return;
-    const auto heartbeat_ms = [&](const Options& of) {
-        return placeholders_for(options.election_timeout_min, of.heartbeat_interval).heartbeat_ms;
-    };
-    // A file that raises the shortest election timeout must fit the other two times to it.
-    add_if(has_heartbeat && can.takes_heartbeat_interval && !has_min &&
-               heartbeat_ms(options) == heartbeat_ms(usual),
+    const Duration passed = milliseconds(
+        placeholders_for(options.election_timeout_min, options.heartbeat_interval).heartbeat_ms);
+    add_if(has_heartbeat && can.takes_heartbeat_interval &&
+               passed + milliseconds(1) <= options.heartbeat_interval,
            "heartbeat_interval",
-           "because {heartbeat_ms} is at most a fifth of election_timeout_min; raise that");
+           "because {heartbeat_ms} is at most a fifth of election_timeout_min; change one of them");
+    // A file that changes the shortest election timeout must fit the longest one to it.
     add_if(options.election_timeout_max != usual.election_timeout_max && !has_min,
            "election_timeout_max",
            "because only election_timeout_min has a placeholder; remove it");

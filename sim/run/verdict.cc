@@ -324,13 +324,19 @@ void Simulation::Impl::record_unmet(RunRecord* record) {
     record->has_account = is_whole && setup_.has_requirements();
     timeline_.end_of_run(!setup_.measure.limits.empty(), record);
     if (!record->has_account || !timeline_.missed().empty()) {
-        // An assumption counts also among drawn steps, and so does a pattern of --status.
-        const bool has_patterns = is_whole && !setup_.system.executable.status.empty();
+        const auto is_of_check = [](const Unmet& each) {
+            return each.kind == RequirementKind::OfCheck;
+        };
+        std::ranges::copy_if(setup_.system.left_out, std::back_inserter(record->unmet),
+                             is_of_check);
+        // An assumption counts also among drawn steps, and so does what a system must show.
+        const bool has_checks =
+            is_whole && (setup_.system.is_executable() ||
+                         std::ranges::any_of(setup_.system.left_out, is_of_check));
         record->has_account =
-            has_patterns || (is_whole && std::ranges::any_of(setup_.timeline, &Step::assume));
-        std::erase_if(record->unmet, [&](const Unmet& unmet) {
-            return !has_patterns || unmet.kind != RequirementKind::OfCheck;
-        });
+            has_checks || (is_whole && std::ranges::any_of(setup_.timeline, &Step::assume));
+        std::erase_if(record->unmet,
+                      [&](const Unmet& unmet) { return !has_checks || !is_of_check(unmet); });
         if (record->has_account && !timeline_.missed().empty())
             record->unmet = {{RequirementKind::OfStep, kKeyOfMissedSituation, timeline_.missed()}};
         return;

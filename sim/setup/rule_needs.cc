@@ -43,6 +43,7 @@ bool can_check(const Capabilities& can, std::string_view rule) {
     if (rule == kElectionSafety) return can.shows_state;
     if (rule == kVoteTruth) return can.shows_votes;
     if (rule == kMonotonic) return can.shows_durable_terms;
+    if (rule == kServiceRule) return can.replaces_leaders;
     return !is_about_logs(rule) || can.shows_log || can.uses_our_machine;
 }
 

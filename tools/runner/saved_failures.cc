@@ -88,20 +88,19 @@ ScenarioOrigin origin_of_run(const Runner& runner, const SystemSetup& system,
                              const RunRecord& record) {
     std::error_code none;
     const Finding* failure = record.verdict() == Verdict::Fail ? main_finding(record) : nullptr;
-    return {
-        .system = short_path(system.library),
-        .upgrade = system.is_executable() ? system.upgrade : short_path(system.upgrade),
-        .directory = system.empty() ? "" : fs::current_path(none),
-        .application =
-            runner.has_application() ? fs::path(runner.options().program).filename() : "",
-        .real = runner.engine().system().real,
-        .check_determinism =
-            std::ranges::count(record.findings, kDeterminismRule, &Finding::oracle) > 0,
-        .executable = system.library.empty() && !system.empty() ? system.executable : Executable(),
-        .inputs = system.inputs,
-        .needs = system.empty() || failure == nullptr
-                     ? std::vector<std::string>()
-                     : names_of_needs(system.can(), failure->oracle)};
+    return {.system = system.is_executable() ? "" : short_path(system.library),
+            .upgrade = system.is_executable() ? system.upgrade : short_path(system.upgrade),
+            .directory = system.empty() ? "" : fs::current_path(none),
+            .application =
+                runner.has_application() ? fs::path(runner.options().program).filename() : "",
+            .real = runner.engine().system().real,
+            .check_determinism =
+                std::ranges::count(record.findings, kDeterminismRule, &Finding::oracle) > 0,
+            .executable = system.is_executable() ? system.executable : Executable(),
+            .inputs = system.inputs,
+            .needs = system.empty() || failure == nullptr
+                         ? std::vector<std::string>()
+                         : names_of_needs(system.can(), failure->oracle)};
 }
 
 ScenarioOrigin with_block_of_system(ScenarioOrigin origin, const std::string& file) {

@@ -42,7 +42,8 @@ bool has_ignored_setting(const LoadedScenario& file) {
 }
 
 bool is_named(const LoadedScenario& file, const Selection& selection) {
-    if (has_ignored_setting(file)) return true;
+    if (has_ignored_setting(file) || !lost_need(origin_of(file.text), file.setup.system).empty())
+        return true;
     const std::string stem = std::filesystem::path(file.file).stem();
     return std::ranges::any_of(selection.paths, [&](const std::string& path) {
         std::error_code none;
@@ -146,15 +147,10 @@ bool is_saved_failure(const LoadedScenario& file) {
     return file.recorded_seed || (origin != ScenarioOrigin() && !is_in_library(file.file));
 }
 
-// A system has lost a check or a fault that it had when it failed, so a pass does not show that it
-// is cured. Clocks do not count, because earlier releases drew them also for libraries that they
-// never reach.
-void doubt_cure(const LoadedScenario& file, std::vector<Requirement>* results) {
+// A library has lost a fault that it had when it failed, so a pass does not show that it is cured.
+// Clocks do not count, because earlier releases drew them also for libraries that they never reach.
+void doubt_without_faults(const LoadedScenario& file, std::vector<Requirement>* results) {
     const ScenarioOrigin origin = origin_of(file.text);
-    if (std::string lost = lost_need(origin, file.setup.system); !lost.empty()) {
-        results->push_back({RequirementKind::OfFile, file.setup.name, file.file, "needs",
-                            Requirement::State::Open, std::move(lost)});
-    }
     if (file.setup.is_from_file || (origin.system.empty() && origin.executable.command.empty()))
         return;
     for (const Unmet& lost : file.setup.system.left_out) {
@@ -173,7 +169,7 @@ std::optional<Error> leave_out(const Engine& engine, const Selection& selection,
     std::string example;
     std::erase_if(*files, [&](const LoadedScenario& file) {
         const std::string need = engine.need_of(file.setup);
-        if (need.empty()) doubt_cure(file, &out->skipped);
+        if (need.empty()) doubt_without_faults(file, &out->skipped);
         if (need.empty()) return false;
         const bool is_owed = selection.strict_skipped || is_named(file, selection) ||
                              (is_saved_failure(file) && !engine.system().real);

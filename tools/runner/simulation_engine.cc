@@ -20,6 +20,7 @@
 #include "sim/setup/systems.h"
 #include "sim/setup/timed_store.h"
 #include "sim/workload/generator.h"
+#include "tools/runner/saved_failures.h"
 #include "tools/runner/scenario_libraries.h"
 
 namespace wavetank {
@@ -126,8 +127,9 @@ Result<std::vector<std::string>> SimulationEngine::find(
 Result<Setup> SimulationEngine::parse(std::string_view text, const std::string& file) const {
     const Result<Setup> setup = parse_scenario(text, file);
     if (!setup.ok()) return setup;
-    const SystemSetup& system =
-        systems_of_files_.contains(file) ? systems_of_files_.at(file) : system_;
+    SystemSetup system = systems_of_files_.contains(file) ? systems_of_files_.at(file) : system_;
+    if (std::string lost = lost_need(origin_of(text), system); !lost.empty())
+        system.left_out.push_back({RequirementKind::OfCheck, "needs", std::move(lost), true});
     if (!examples_.empty()) return with_application(setup.value(), system);
     for (const std::string& command : setup.value().workload.commands) {
         if (const auto error = kv_mistake(command)) return Error{file + ": " + error->message};

@@ -108,8 +108,11 @@ bool Trial::attempt(Place place, uint32_t round, ServerId first) {
 }
 
 bool Trial::await_service() {
-    const int64_t turns = kTimeForFirstAnswer.nanos / setup_.workload.operation_timeout.nanos;
-    for (uint32_t turn = 0; turn < turns; ++turn) {
+    constexpr uint32_t kTurnsMax = 100'000;  // for a run that has ended, and so takes no time
+    const auto has_time = [this] {
+        return simulation_.time_of_next_event() < Instant{} + kTimeForFirstAnswer;
+    };
+    for (uint32_t turn = 0; turn < setup_.servers || (has_time() && turn < kTurnsMax); ++turn) {
         if (attempt(Write, 0, server_for(turn))) return true;
     }
     return false;
@@ -175,9 +178,8 @@ TriedClients Trial::conclusion() const {
     };
     // The lines and Maelstrom's messages leave it to the server whether it has compare-and-set.
     const bool is_named = !executable_.http.empty() || executable_.client.starts_with("etcd");
-    TriedClients tried{
-        .is_served = true,
-        .cas = setup_.system.can().cas && (is_named || (is_served(Swap) && is_served(SwapOther)))};
+    TriedClients tried{.is_served = true,
+                       .cas = setup_.system.can().cas && (is_named || is_served(Swap))};
     for (const Place place : {ReadBack, ReadMissing, Swap, ReadSwapped, SwapOther, SwapMissing}) {
         if ((place >= Swap && !tried.cas) || (place == SwapMissing && !is_served(place))) break;
         tried.mistake = mistake_at(place);
@@ -204,11 +206,12 @@ TriedClients Trial::conclusion() const {
 }  // namespace client_trial
 
 TriedClients try_clients(const Setup& setup, Simulation& simulation, const ExecutableFacts& facts,
-                         const std::function<void()>& on_served) {
+                         bool has_rounds, const std::function<void()>& on_served) {
     client_trial::Trial trial(setup, simulation, facts);
     if (!trial.await_service()) return {.mistake = trial.why_no_service()};
     on_served();
-    for (uint32_t round = 1; round <= client_trial::kRounds; ++round) trial.play_round(round);
+    for (uint32_t round = 1; has_rounds && round <= client_trial::kRounds; ++round)
+        trial.play_round(round);
     return trial.conclusion();
 }
 

@@ -26,8 +26,8 @@ struct TriedClients {
 };
 
 // `facts` are those that `simulation` fills, which has no clients of its own. `on_served` is called
-// once, when a write was answered.
+// once, when a write was answered. Without `has_rounds`, that write is all.
 TriedClients try_clients(const Setup& setup, Simulation& simulation, const ExecutableFacts& facts,
-                         const std::function<void()>& on_served);
+                         bool has_rounds, const std::function<void()>& on_served);
 
 }  // namespace wavetank

@@ -35,6 +35,7 @@ Setup setup_of_trial(const SystemSetup& system) {
     setup.oracles = false;
     setup.liveness.owed = false;
     setup.duration = seconds(3600);  // the trial ends it
+    setup.events_max = 1'000'000;  // servers may be in a loop
     setup.workload.clients = 0;
     setup.workload.operation_timeout = seconds(2);
     return setup;
@@ -48,7 +49,8 @@ struct Observed {
 };
 
 // Sends one note, at the first answer.
-Observed observe(const SystemSetup& system, TrialDate& date, const LiveReport& report) {
+Observed observe(const SystemSetup& system, TrialDate& date, bool has_rounds,
+                 const LiveReport& report) {
     const Setup setup = setup_of_trial(system);
     Observed seen{.servers = setup.servers};
     seen.facts.on_opened = [&](const std::string& path) { date.on_opened(path, report); };
@@ -58,7 +60,8 @@ Observed observe(const SystemSetup& system, TrialDate& date, const LiveReport& r
         Simulation simulation(
             setup, 1,
             {.observer = &watch, .events = &report.progress->events, .executable = &seen.facts});
-        seen.clients = try_clients(setup, simulation, seen.facts, [&] { report.note("answered"); });
+        seen.clients = try_clients(setup, simulation, seen.facts, has_rounds,
+                                   [&] { report.note("answered"); });
         const Instant rested = simulation.time_of_next_event() + kRest;
         // A server may start later than the majority.
         const auto is_over = [&](Instant now) {
@@ -132,7 +135,7 @@ std::string learn_from_lines(const Executable& executable, const ExecutableFacts
     return "";
 }
 
-worker::TriedExecutable try_here(const SystemSetup& system, TrialDate& date,
+worker::TriedExecutable try_here(const SystemSetup& system, TrialDate& date, bool has_rounds,
                                  const LiveReport& report) {
     worker::TriedExecutable tried;
     const MachineForExecutables machine = try_machine();
@@ -145,7 +148,7 @@ worker::TriedExecutable try_here(const SystemSetup& system, TrialDate& date,
             "this processor cannot hide its instruction rdrand, so the runs of a server that uses "
             "it, as std::random_device does, do not repeat");
     }
-    const Observed seen = observe(system, date, report);
+    const Observed seen = observe(system, date, has_rounds, report);
     const ExecutableFacts& facts = seen.facts;
     ExecutableTraits traits = system.traits.value();
     for (const auto field : ExecutableTraits::kFields) traits.*field |= facts.printed.*field;
@@ -190,22 +193,33 @@ Error error_of_early_end(const ProcessEnd& end, bool is_maelstrom) {
         "write /app, as in /app/main.py or PYTHONPATH=/app. Allow other folders with --read."};
 }
 
-Result<SystemSetup> try_in_worker(TrialDate date, Duration timeout) {
+Result<SystemSetup> try_in_worker(TrialDate date, Duration timeout, bool has_rounds = true) {
     const Executable executable = date.executable();
     const Result<ExecutableTraits> named = traits_of(executable);
     if (!named.ok()) return named.error();
     SystemSetup system{.executable = executable, .traits = named.value()};
     const auto run = [&](const RunTask&, const LiveReport& report) {
-        return try_here(system, date, report).SerializeAsString();
+        return try_here(system, date, has_rounds, report).SerializeAsString();
     };
     const TaskResult made =
         run_in_one_worker({.timeout = timeout, .waits_for_slow_runs = true}, {.run = run});
     const auto result = message_in<worker::TriedExecutable>(made.result);
     if (const auto* end = std::get_if<ProcessEnd>(&result)) {
         if (end->signal != 0) std::raise(end->signal);
-        if (date.moves_by(made.notes)) return try_in_worker(std::move(date), timeout);
-        // A server that has served and then crashes has a bug, which its runs will show.
-        if (!made.notes.empty() && finding_of(*end).verdict() == Verdict::Fail) return system;
+        if (date.moves_by(made.notes)) return try_in_worker(std::move(date), timeout, has_rounds);
+        // A server that has served and then crashes has a bug. Its runs may show that, with a seed,
+        // and otherwise they do not pass. A shorter trial finds out what it prints.
+        if (!made.notes.empty() && finding_of(*end).verdict() == Verdict::Fail) {
+            if (!has_rounds) return system;
+            Result<SystemSetup> shorter = try_in_worker(std::move(date), timeout, false);
+            if (shorter.ok()) system = std::move(shorter.value());
+            system.left_out.push_back(
+                {RequirementKind::OfCheck, "trial",
+                 "a server has crashed in the trial run, which reads, writes and swaps, also with "
+                 "missing keys: " +
+                     first_line_of(finding_of(*end).message)});
+            return system;
+        }
         return error_of_early_end(*end, executable.client.starts_with(kMaelstromClient));
     }
     const auto& tried = std::get<worker::TriedExecutable>(result);
@@ -257,6 +271,7 @@ Result<SystemSetup> load_executable(const Executable& executable, const std::str
             "compare-and-set, but that of --exec does"};
     }
     system.value().traits = before.upgraded_to(after);
+    system.value().left_out.append_range(upgraded.value().left_out);
     system.value().inputs.files += upgraded.value().inputs.files;
     return system;
 }

@@ -87,7 +87,11 @@ Result<SystemSetup> with_options(const ScenarioOrigin& origin, const SystemSetup
         all.client = options.client;
     }
     if (!options.client_command.empty()) all.client_command = options.client_command;
-    if (!options.http.empty()) all.http = options.http;
+    const auto name_of = [](const std::string& line) { return line.substr(0, line.find('=')); };
+    std::erase_if(all.http, [&](const std::string& line) {
+        return std::ranges::contains(options.http, name_of(line), name_of);
+    });
+    all.http.append_range(options.http);
     add_missing(options.status, &all.status);
     const bool runs_saved_command = all.command != options.command ||
                                     all.client_command != options.client_command ||
@@ -111,7 +115,9 @@ Result<SystemSetup> load_saved_executable(const ScenarioOrigin& origin, const Sy
     std::error_code none;
     const bool has_moved = !given.is_executable() && !origin.directory.empty() &&
                            !std::filesystem::equivalent(origin.directory, ".", none);
-    if (!has_moved) return Error{"is a run with " + system.error().message};
+    if (!has_moved)
+        return Error{"has an executable that cannot be tested; in the words of the options:\n" +
+                     system.error().message};
     return Error{
         fmt::format("needs the files of the folder in which it was saved; first do cd {}\nHere it "
                     "is a run with {}",

@@ -13,8 +13,8 @@
 namespace wavetank {
 
 // The executable of this origin, before its trial run, with what the options in `given` say. Each
-// option replaces only its own field, and patterns of --status are added. The error is a sentence
-// that follows the file's name.
+// option replaces only its own field, --http the lines of its name, and patterns of --status are
+// added. The error is a sentence that follows the file's name.
 Result<SystemSetup> with_options(const ScenarioOrigin& origin, const SystemSetup& given);
 
 // The same after its trial run.

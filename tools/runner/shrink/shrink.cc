@@ -287,8 +287,8 @@ std::optional<FailingScenario> with_steps(Trials& trials, const FailingScenario&
             step.independent = has_own_steps;
             // The recovery has not waited for the end of a random fault.
             const Duration span = planned_span_of(step.action.value()).value_or(Duration());
-            step.may_be_idle = setup->has_requirements() && span > Duration() &&
-                               step.at.value() + span > duration;
+            step.may_be_idle =
+                setup->has_requirements() && span > Duration() && step.at.value() + span > duration;
             setup->timeline.push_back(std::move(step));
         }
         setup->nemesis.reset();

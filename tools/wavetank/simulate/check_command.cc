@@ -14,6 +14,7 @@
 #include "core/config/deployment.h"
 #include "scenarios/language/parse.h"
 #include "scenarios/language/warnings.h"
+#include "sim/hosting/trial.h"
 #include "tools/runner/varied_scenarios.h"
 #include "tools/wavetank/base/json_output.h"
 #include "tools/wavetank/simulate/commands.h"
@@ -199,6 +200,15 @@ class FileChecks {
             variants[scenario.file] = all.value();
         }
         for (const LoadedScenario& scenario : scenarios.value()) {
+            // Whether its folders exist and are allowed depends on where it is run.
+            Executable executable = origin_of(scenario.text).executable;
+            executable.folders.clear();
+            if (const auto traits = traits_of(executable);
+                !executable.command.empty() && !traits.ok()) {
+                refuse(scenario.file + ": error: in the block executable, " +
+                       traits.error().message);
+                continue;
+            }
             explain(scenario.file, program_.engine->explain(scenario.setup),
                     reach_of(scenario, variants[scenario.file]));
             for (const auto warnings_of : {setup_warnings, step_warnings}) {

@@ -34,8 +34,15 @@ Result<int> print_scenario(const Program& program, const Runner& runner, const R
     const Selected& scenario = selected.scenarios[0];
     const Setup setup = setup_of(runner.engine(), scenario, request.seeds[0]);
     const std::string text = runner.engine().print(setup);
+    ScenarioOrigin origin = origin_of(scenario.text.value_or(text));
+    // Without its command, the file would pass on Wavetank's own Raft.
+    if (setup.system.is_executable()) {
+        origin.system.clear();
+        origin.executable = setup.system.executable;
+        origin.upgrade = setup.system.upgrade;
+    }
     InertOutput::as(OutputFormat::Textproto, program.out)
-        << with_origin(text, origin_of(scenario.text.value_or(text)), setup.is_edited);
+        << with_origin(text, origin, setup.is_edited);
     return kExitPassed;
 }
 

@@ -171,6 +171,11 @@ part_patterns() {
     says 'votd for'
     ends 2 run --swarm --seeds 1..2 "${server[@]}" --status 'votd for {vote} in {term}'
     says 'votd for'
+    server far 's/^        report();/fprintf(stderr, "%s in %ld\\nfor %d in %ld\\n", role == LEADER ? "leader" : "follower", current_term, voted_for + 100, current_term);/'
+    ends 2 run calm.textproto -j 1 --exec "./far $words" --status '{role} in {term}' --status 'for {vote} in {term}'
+    says 'as its vote'
+    server reporting 's/^        report();/& fprintf(stderr, "%s in %ld\\n", role == LEADER ? "leader" : "follower", current_term);/'
+    ends 0 run calm.textproto --exec "./reporting $words" --upgrade "./logging $words" --status '{role} in {term}'
     ends 0 run calm.textproto "${server[@]}" --status '{role=follower}deposed in {term}'
     says 'deposed'
     is_silent_on 'index 0'
@@ -192,6 +197,14 @@ part_saved() {
     server mine
     ends 0 run "${failure[0]}"
     says 'the real files that the servers read are not those'
+
+    ends 0 run calm.textproto --exec "./mine $words" --print-scenario
+    mv out printed.textproto
+    ends 0 run printed.textproto
+    says "--exec '\./mine"
+    sed -i 's/{peers}/{peer}/' printed.textproto
+    ends 64 check printed.textproto
+    says 'is no placeholder'
 
     # A file gets no folder outside the current one, not even through a link.
     mkdir ../private
@@ -252,6 +265,12 @@ part_requirements() {
     ends 2 run leader.textproto --exec "./silent $words"
     says 'do not show which of them leads'
 
+    server half 's/^    if (entry->link == 0 ||/if (expected \&\& !writes) return; &/'
+    refused 'finds another value gets no result' --exec "./half $words"
+    server fragile 's/^    const bool writes =/if (expected \&\& !pair->value) abort(); &/'
+    ends 2 run leader.textproto --exec "./fragile $words" --set 'clients.mix={get:1 put:1}' -j 1
+    says 'crashed in the trial run'
+
     # A saved failure needs the lines that have revealed it.
     local usurps='s/if (__builtin_popcountl(votes) \* 2 <= servers) return;//'
     server usurping "$usurps"
@@ -262,6 +281,8 @@ part_requirements() {
     says 'election safety'
     ends 2 run found --exec "./hiding $words"
     says 'it failed in a system with leaders'
+    ends 2 replay found/cut-seed-1 --exec "./hiding $words"
+    ends 2 measure found/cut-seed-1 --seeds 1..2 -j 1 --exec "./hiding $words"
     ends 0 run found --exec "./good $words"
     ends 2 run calm.textproto --exec "./silent $words" --known-failure 'election safety' --strict-known
     says 'UNCHECKED'
@@ -282,6 +303,18 @@ part_silence() {
     ends 0 run restart.textproto --exec "./logging $words" --status '{role} in {term}'
     ends 2 run restart.textproto --exec "./hanging $words" --status '{role} in {term}' --set liveness.owed=false
     says 'has shown no role'
+    server deaf "$after_restart setenv(\"DEAF\", \"\", 1);/"'; s/^    if (role != LEADER) {/& if (getenv("DEAF")) return;/'
+    ends 1 run restart.textproto --exec "./deaf $words" --set 'step[2]='
+    says 'server 2.* (replied to no client|answered no)'
+    # The servers may also reach each other through ports of the loopback.
+    local loopback='s/htons(PORT)/htons(PORT + server)/' peers="{id} {each:127.0.0.1} {dir} {heartbeat_ms} {election_ms}"
+    server near "$loopback"
+    server near_hanging "$loopback; $after_restart pause();/"
+    ends 0 run restart.textproto --exec "./near $peers" --client 'line:2700{id}' --set 'step[2]='
+    ends 1 run restart.textproto --exec "./near_hanging $peers" --client 'line:2700{id}' --set 'step[2]='
+    server alone 's/^    recover(words\[3\]);/if (id > 1) pause(); servers = 1; &/'
+    ends 2 run calm.textproto --exec "./alone $words" -j 1
+    says 'no server has sent anything'
     server absent 's/^    recover(words\[3\]);/if (id == 3) pause(); &/'
     refused 'server 3 sends nothing' --exec "./absent $words"
 
