@@ -354,10 +354,12 @@ bool StepEffects::goes_on(const Timed& timed) const {
            });
 }
 
+// This changes the run, so it must not depend on the rounds of a step, which a printed scenario
+// does not have.
 Instant StepEffects::end_of_required_faults(Instant limit) const {
     Instant last;
     for (const auto& [number, timed] : timed_) {
-        if (timed.end <= limit && needs_its_span(*timed.step) && goes_on(timed))
+        if (timed.end <= limit && !timed.step->may_be_idle && goes_on(timed))
             last = std::max(last, timed.end);
     }
     return last;

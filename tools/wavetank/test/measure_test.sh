@@ -245,7 +245,8 @@ limits_of_one_run() {
             ends 2 "$command" dark.textproto --seed 1 --set measure.warmup=8s
             says 'warm-up'
         done
-        ends 2 "$command" dark.textproto --seed 1 --set 'step[1].at=9.9s'
+        ends 1 "$command" dark.textproto --seed 1 --set 'step[1].at=9.9s'
+        ends 2 "$command" dark.textproto --seed 1 --set 'step[1].at=9.9s' --set 'step[1].crash.restart_after=1h'
         ends 2 "$command" dark.textproto --seed 1 --set clients.count=0
         ends 2 "$command" dark.textproto --seed 1 --set measure.warmup=5s
         ends 2 "$command" dark.textproto --seed 1 --set clients.operation_timeout=1s --set 'measure.limit=write_latency.max < 2s'
