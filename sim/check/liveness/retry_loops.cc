@@ -23,7 +23,7 @@ constexpr uint64_t kDataBytesPerMessageMin = 8;  // a piece of 16 bytes, and its
 constexpr uint64_t kBytesOfTrialMin = 128 << 20;
 constexpr uint64_t kCopiesOfDataMax = 16;
 constexpr uint64_t kDelayedMessagesMax = 1'000'000;
-constexpr uint64_t kDelayedBytesMax = 512 << 20;
+constexpr uint64_t kDelayedBytesMax = 64 << 20;
 
 // TCP joins the messages that repeat, so the size at the beginning of a description grows.
 std::string without_size(std::string words) {
