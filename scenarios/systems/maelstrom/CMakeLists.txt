@@ -15,9 +15,9 @@ function(maelstrom_says name pattern)
     set_tests_properties(maelstrom_${name} PROPERTIES PASS_REGULAR_EXPRESSION "${pattern}")
 endfunction()
 
-add_test(NAME maelstrom_raft COMMAND wavetank run --swarm --system ${raft} --seeds 1..5 --jobs 1 --check-determinism)
+add_test(NAME maelstrom_raft COMMAND wavetank run --swarm --system ${raft} --read ${here} --seeds 1..5 --jobs 1 --check-determinism)
 add_test(NAME maelstrom_environment COMMAND ${here}/test/environment.sh $<TARGET_FILE:wavetank> run --swarm
-         --system ${raft} --seed 1)
+         --system ${raft} --read ${here} --seed 1)
 maelstrom_test(dirty_reads "./raft.py --dirty-reads" run partitions.textproto --seeds 1..5 --stop-on-failure --jobs 1)
 maelstrom_says(dirty_reads "linearizability at ")
 add_test(NAME maelstrom_wrong_read COMMAND ${here}/test/wrong_read.sh $<TARGET_FILE:wavetank> run partitions.textproto
@@ -84,7 +84,7 @@ if(JAVA_COMPILER)
         DEPENDS test/WithThreads.java build.sh
         COMMENT "Building the Maelstrom node in Java" VERBATIM)
     add_custom_target(maelstrom_java_system ALL DEPENDS ${file})
-    add_test(NAME maelstrom_java COMMAND wavetank run ${here}/partitions.textproto --system ${file} ${twice})
+    add_test(NAME maelstrom_java COMMAND wavetank run ${here}/partitions.textproto --system ${file} --read ${here} --read ${PROJECT_BINARY_DIR}/systems ${twice})
 endif()
 
 if(go_packages)
@@ -94,5 +94,5 @@ if(go_packages)
         DEPENDS build_go.sh build.sh example/main.go
         COMMENT "Building the Maelstrom node in Go" JOB_POOL go VERBATIM)
     add_custom_target(maelstrom_go_system ALL DEPENDS ${file})
-    add_test(NAME maelstrom_go COMMAND wavetank run --swarm --system ${file} --seeds 1..5 --jobs 1 --check-determinism)
+    add_test(NAME maelstrom_go COMMAND wavetank run --swarm --system ${file} --read ${here} --read ${PROJECT_BINARY_DIR}/systems --seeds 1..5 --jobs 1 --check-determinism)
 endif()

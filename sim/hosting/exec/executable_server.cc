@@ -141,6 +141,8 @@ void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer&
             ++unclear->second == kDoneInARowMin)
             run_.kinds_not_understood.erase(unclear);
         run_.last_to_answer = host_->id;
+        // A node of Maelstrom may answer what others pass on to it, and never send them anything.
+        if (!run_.plan.protocol && !run_.facts.senders.empty()) note_message();
         return wt_reply(host_, request,
                         is_done ? wt_of(answer.text.data(), answer.text.size()) : wt_bytes{});
     }

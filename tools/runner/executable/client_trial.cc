@@ -108,12 +108,14 @@ bool Trial::attempt(Place place, uint32_t round, ServerId first) {
 }
 
 bool Trial::await_service() {
-    constexpr uint32_t kTurnsMax = 100'000;  // for a run that has ended, and so takes no time
+    // An attempt may take all of its time, or end at once. After the end of the run, it takes none.
+    const int64_t turns_min = kTimeForFirstAnswer.nanos / setup_.workload.operation_timeout.nanos;
+    constexpr uint32_t kTurnsMax = 100'000;
     const auto has_time = [this] {
         return simulation_.time_of_next_event() < Instant{} + kTimeForFirstAnswer;
     };
-    for (uint32_t turn = 0; turn < setup_.servers || (has_time() && turn < kTurnsMax); ++turn) {
-        if (attempt(Write, 0, server_for(turn))) return true;
+    for (uint32_t turn = 0; turn < turns_min || (has_time() && turn < kTurnsMax); ++turn) {
+        if (attempt(Write, kRounds + 1 + turn, server_for(turn))) return true;
     }
     return false;
 }

@@ -8,6 +8,7 @@
 #include <iostream>
 
 #include "core/base/text.h"
+#include "reports/causes.h"
 #include "sim/hosting/trial.h"
 #include "sim/observe/observation.h"
 #include "sim/run/simulation.h"
@@ -35,7 +36,8 @@ Setup setup_of_trial(const SystemSetup& system) {
     setup.oracles = false;
     setup.liveness.owed = false;
     setup.duration = seconds(3600);  // the trial ends it
-    setup.events_max = 1'000'000;  // servers may be in a loop
+    setup.events_max = 1'000'000;    // servers may be in a loop
+    setup.client_network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(5)};
     setup.workload.clients = 0;
     setup.workload.operation_timeout = seconds(2);
     return setup;
@@ -239,12 +241,15 @@ Result<SystemSetup> try_in_worker(TrialDate date, Duration timeout, bool has_rou
 Result<SystemSetup> try_with_any_names(Executable executable, Duration timeout, bool keeps_date) {
     if (executable.client != kMaelstromClient)
         return try_in_worker({executable, keeps_date}, timeout);
+    const auto has_not_crashed = [](const Result<SystemSetup>& system) {
+        return system.ok() && system.value().left_out.empty();
+    };
     executable.client += ":n0";
     Result<SystemSetup> from_zero = try_in_worker({executable, keeps_date}, timeout);
-    if (from_zero.ok() && !from_zero.value().inputs.files.empty()) return from_zero;
+    if (has_not_crashed(from_zero)) return from_zero;
     executable.client.back() = '1';
     Result<SystemSetup> from_one = try_in_worker({executable, keeps_date}, timeout);
-    return from_one.ok() && !from_one.value().inputs.files.empty() ? from_one : from_zero;
+    return has_not_crashed(from_one) ? from_one : from_zero;
 }
 
 }  // namespace

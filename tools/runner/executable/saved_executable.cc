@@ -106,7 +106,7 @@ Result<SystemSetup> with_options(const ScenarioOrigin& origin, const SystemSetup
 Result<SystemSetup> load_saved_executable(const ScenarioOrigin& origin, const SystemSetup& given,
                                           Duration timeout) {
     const Result<SystemSetup> untried = with_options(origin, given);
-    if (!untried.ok()) return untried;
+    if (!untried.ok()) return untried.error();
     // A saved failure has its date in its command, unless that is the usual one.
     const bool keeps_date = !origin.directory.empty() && !given.is_executable();
     Result<SystemSetup> system =
