@@ -210,9 +210,12 @@ bool tell_losses_of_write(Teller& teller) {
 std::string words_of_offset(Duration ahead) {
     const Duration size = magnitude(ahead);
     const auto minutes = static_cast<uint64_t>(size.nanos / seconds(60).nanos);
-    const std::string time = minutes >= 48 * 60 ? phrase("{} days", (minutes + 12 * 60) / (24 * 60))
-                             : minutes >= 120   ? phrase("{} hours", (minutes + 30) / 60)
-                                                : rounded(size);
+    constexpr uint64_t kHour = 60;
+    constexpr uint64_t kDay = 24 * kHour;
+    const std::string time = minutes >= 2 * kDay ? phrase("{} days", (minutes + kDay / 2) / kDay)
+                             : minutes >= 2 * kHour
+                                 ? phrase("{} hours", (minutes + kHour / 2) / kHour)
+                                 : rounded(size);
     return time + (ahead < Duration() ? " behind" : " ahead");
 }
 

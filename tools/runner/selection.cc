@@ -190,6 +190,15 @@ std::optional<Error> leave_out(const Engine& engine, const Selection& selection,
     return std::nullopt;
 }
 
+void mark_unchecked(const std::vector<LoadedScenario>& files, KnownFailures* known) {
+    known->set_checked([&](const KnownFailures::Declared& each) {
+        return std::ranges::any_of(files, [&](const LoadedScenario& file) {
+            return (each.file.empty() || each.file == file.file) &&
+                   can_check(file.setup.system.can(), each.failure.rule);
+        });
+    });
+}
+
 void tell_other_files(const std::vector<std::string>& files, SelectedScenarios* out) {
     if (files.empty()) return;
     for (const std::string& file : files)
@@ -277,12 +286,7 @@ Result<SelectedScenarios> load_selection(Runner& runner, const Selection& select
         out.left_out += counted(count, "scenario is", "scenarios are") + " left out by name\n";
     }
     for (LoadedScenario& file : files) add_known(selection.known, &file, &out.known);
-    out.known.set_checked([&](const KnownFailures::Declared& each) {
-        return std::ranges::any_of(files, [&](const LoadedScenario& file) {
-            return (each.file.empty() || each.file == file.file) &&
-                   can_check(file.setup.system.can(), each.failure.rule);
-        });
-    });
+    mark_unchecked(files, &out.known);
     if (selection.matrix) return load_matrix(engine, selection, files, std::move(out));
     for (LoadedScenario& file : files) {
         const std::string name = file.setup.name;

@@ -448,7 +448,8 @@ void collect_all(const Descriptor& type, std::set<std::string>* names) {
 
 // These blocks are not part of a `Setup`.
 constexpr const char* kOrigin = R"(origin { system: "a.so" upgrade: "b.so" directory: "/c"
-    application: "d" real: true check_determinism: true swarm: true files_digest: "1" processor_digest: "2" })";
+    application: "d" real: true check_determinism: true swarm: true files_digest: "1" processor_digest: "2"
+    needs: "votes" })";
 constexpr const char* kExecutable =
     R"( executable { command: "./e" client: "http:80" client_command: "./f"
     http: "ok=200" status: "{term}" read: "/g" })";

@@ -54,6 +54,7 @@ bool learns_of_omission(const std::string& cluster_file) {
 
 }  // namespace
 
+// NOLINTNEXTLINE(bugprone-exception-escape): an exception ends the test, as it should.
 int main(int count, char** words) {
     const std::string verb = count == 3 ? words[1] : "";
     if (verb == "lead") return leads_alone(words[2]) ? 0 : 1;

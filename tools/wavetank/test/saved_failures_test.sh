@@ -127,7 +127,7 @@ drawn_parts() {
     mkdir kept
     cp calm.textproto kept
     local run=(run kept --system ./shared.so --strict-notes)
-    echo "$drawn $clock step { expect { metric: TERM min: 1000 } }" >kept/a.textproto
+    echo "$drawn $clock step { at: '100ms' expect { metric: TERM min: 1000 } }" >kept/a.textproto
     ends 1 "${run[@]}"
     echo "$drawn $clock" >kept/a.textproto
     ends 0 "${run[@]}"

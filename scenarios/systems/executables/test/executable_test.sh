@@ -305,7 +305,7 @@ part_silence() {
     says 'has shown no role'
     server deaf "$after_restart setenv(\"DEAF\", \"\", 1);/"'; s/^    if (role != LEADER) {/& if (getenv("DEAF")) return;/'
     ends 1 run restart.textproto --exec "./deaf $words" --set 'step[2]='
-    says 'server 2.* (replied to no client|answered no)'
+    says 'server 2, unlike others|first sent to server 2'
     # The servers may also reach each other through ports of the loopback.
     local loopback='s/htons(PORT)/htons(PORT + server)/' peers="{id} {each:127.0.0.1} {dir} {heartbeat_ms} {election_ms}"
     server near "$loopback"

@@ -254,7 +254,8 @@ TEST_F(EveryField, Store) {
                          .only_messages = {"Clients", "Mix", "Linearizability"},
                          .except = {"Clients.patient", "Clients.appends_in_a_row_max"}});
 }
-// An executable gets only the options for which its command has a placeholder.
+// An executable gets only the options for which its command has a placeholder. This one takes
+// commands of any size.
 TEST_F(EveryField, Executable) {
     for (const char* timeouts : {"{heartbeat_ms} {election_ms}", "30 150"}) {
         const Executable server{
@@ -262,7 +263,8 @@ TEST_F(EveryField, Executable) {
             .folders = {EXECUTABLE}};
         expect_all_to_count({.system = load_executable(server, "").value(),
                              .only_messages = {"Options", "Clients", "Mix"},
-                             .except = {"Clients.patient", "Clients.appends_in_a_row_max"}});
+                             .except = {"Clients.patient", "Clients.size_may_be_refused",
+                                        "Clients.appends_in_a_row_max"}});
     }
 }
 

@@ -162,7 +162,7 @@ owner_of_replaced_file() {
     echo 'story: "Too soon." step { when { one_leader: true } within: "100ms" }' >red.textproto
     ends 1 run red.textproto --seed 1 --out failures
     install -o 1234 -g 1235 -m 640 red.textproto small.textproto
-    ends 0 shrink failures/red-seed-1 --jobs 1 --to small.textproto
+    ends 0 shrink small.textproto --seed 1 --jobs 1 --to small.textproto
     ! cmp -s red.textproto small.textproto || fail "nothing was written"
     [[ $(stat -c %u:%g:%a small.textproto) == 1234:1235:640 ]] || fail "$(ls -l small.textproto)"
 }

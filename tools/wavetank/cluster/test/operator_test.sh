@@ -404,7 +404,11 @@ torture() {
     ends 0 cluster start --dir disk/c
     ends 0 client --cluster disk/c get k1 && says '^precious$'
     program=$queue
-    for round in 1 2; do ends 0 torture --dir disk/q --port 7301 --duration 1s --seed $round; done
+    # This disk is too small for recordings, so nothing can be replayed.
+    for round in 1 2; do
+        ends 2 torture --dir disk/q --port 7301 --duration 1s --seed $round
+        says '^history pass'
+    done
     ends 0 cluster start --dir disk/q
     ends 0 client --cluster disk/q put mail 1 0 60 precious
     ends 64 torture --dir disk/q
