@@ -60,6 +60,7 @@ struct ExecutableFacts {
 
     std::map<uint32_t, wt_state> states = {};  // the last of each server
     std::set<uint32_t> senders = {};           // the servers that have sent data to another one
+    std::set<uint32_t> answerers = {};         // those that have answered or refused a client
     ExecutableTraits printed = {};             // only those that single lines show
     bool names_commit = false;                 // a pattern has {commit}
     std::string last_lines = {};               // of server 1, when the run ended

@@ -131,7 +131,10 @@ void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer&
     using Kind = ServerAnswer::Kind;
     const auto place = static_cast<std::size_t>(kind);
     ExecutableFacts::Answers& answers = run_.facts.answers.at(place);
-    if (run_.wanted_facts != nullptr) run_.facts.last_answer = shown_answer(answer.whole);
+    if (run_.wanted_facts != nullptr) {
+        run_.facts.last_answer = shown_answer(answer.whole);
+        run_.facts.answerers.insert(host_->id);
+    }
     if (answer.kind == Kind::Done || answer.kind == Kind::Absent) {
         const bool is_done = answer.kind == Kind::Done;
         if (is_done && kind == WT_READ) on_value(answer);

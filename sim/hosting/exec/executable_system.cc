@@ -145,8 +145,10 @@ std::vector<wt_check> ExecutableSystem::checks() {
     if (!run_->traits.cas) all.push_back({"compare-and-set", "the server does not have it", 0});
     if (!run_->traits.syncs_files)
         all.push_back({"errors of disks", "the server has synced no file in the trial run", 0});
-    if (run_->facts.states.size() > 1 && run_->facts.senders.empty())
-        all.push_back({"replication", "no server has sent anything to another one", WT_UNMET});
+    if (run_->facts.states.size() > 1 && !run_->traits.replicates) {
+        all.push_back({"that every server lives",
+                       "no server has sent anything to another one in the trial run", 0});
+    }
     add_checks_of_patterns(&all);
     uint64_t understood = 0;
     uint64_t not_understood = 0;

@@ -93,8 +93,9 @@ std::string mistake_of_processes(const Executable& executable, const Observed& s
             "their port {}; give the port of the program with --client line:PORT",
             facts.client_port);
     }
-    for (uint32_t id = 1; id <= seen.servers && !facts.senders.empty(); ++id) {
-        if (facts.senders.contains(id)) continue;
+    // Servers that replicate nothing may be right until a fault comes, but they must be there.
+    for (uint32_t id = 1; id <= seen.servers; ++id) {
+        if ((facts.senders.empty() ? facts.answerers : facts.senders).contains(id)) continue;
         return fmt::format(
             "--exec: in a trial run without faults, server {} sends nothing to the other servers; "
             "does its command fit it, and do the others know it?",

@@ -313,8 +313,7 @@ part_silence() {
     ends 0 run restart.textproto --exec "./near $peers" --client 'line:2700{id}' --set 'step[2]='
     ends 1 run restart.textproto --exec "./near_hanging $peers" --client 'line:2700{id}' --set 'step[2]='
     server alone 's/^    recover(words\[3\]);/if (id > 1) pause(); servers = 1; &/'
-    ends 2 run calm.textproto --exec "./alone $words" -j 1
-    says 'no server has sent anything'
+    refused 'server 2 sends nothing' --exec "./alone $words"
     server absent 's/^    recover(words\[3\]);/if (id == 3) pause(); &/'
     refused 'server 3 sends nothing' --exec "./absent $words"
 
