@@ -89,6 +89,13 @@ class Recordings(unittest.TestCase):
                          "--port", str(free_ports(3)))
         self.assertIn("history pass replay pass verdict pass", said)
         self.assertEqual(list((self.folder / "c").glob("**/*.rec")), [])
+        # A replay can begin with old entries, but not with a snapshot.
+        self.call(WAVETANK, "cluster", "start", "--dir", "c")
+        try:
+            self.call(WAVETANK, "client", "--cluster", "c/cluster.textproto", "--timeout", "60s",
+                      "snapshot", "1")
+        finally:
+            self.call(WAVETANK, "cluster", "stop", "--dir", "c")
         said = self.call(WAVETANK, "torture", "--dir", "c", "--duration", "1s")
         self.assertRegex(said, "replay unknown .*has run before.* verdict pass")
 
