@@ -33,7 +33,7 @@ reading_at_start() {
 libraries() {
     crashing "it's bad"
     ends 1 run calm.textproto --system "./it's bad.so" --no-conformance --out failures
-    ends 0 shrink failures --to small.textproto --duration 2s -j1
+    ends 0 shrink failures --to small.textproto -j1
     ends 1 hunt calm.textproto --system "$PWD/it's bad.so" --causes 1 -j1
     local saved
     for saved in failures small.textproto hunt; do
@@ -53,7 +53,7 @@ libraries() {
     ends 1 hunt --merge hunt --out merged --json hunt/result.json
     ends 1 hunt --merge hunt --out merged --json hunt/result.json
     ends 64 hunt --merge hunt --out merged --json hunt/hunt.db
-    ends 0 shrink small.textproto --to small.textproto --duration 2s -j1
+    ends 0 shrink small.textproto --to small.textproto -j1
     ends 1 run small.textproto
     ends 64 shrink failures --to failures/*/scenario.textproto
 
