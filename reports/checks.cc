@@ -125,7 +125,7 @@ constexpr std::string_view kWriteAdapter = "write an adapter (docs/own-raft.md)"
 constexpr Cure kCures[] = {
     {CheckReason::StateNotShown, 0, "", "set them in wavetank_look",
      "give --status, or print a report line"},
-    {CheckReason::LogNotShown, 1, "logs, commits", "export wavetank_entry", kWriteAdapter},
+    {CheckReason::LogNotShown, 1, "logs, commits", "export wavetank_entry", "print entry lines"},
     {CheckReason::AppliedNotShown, 1, "applied entries", "call wt_apply", kWriteAdapter},
     {CheckReason::NoStateToCompare, 1, "equal states", "call wt_apply", kWriteAdapter},
     {CheckReason::NothingAnswered, 2, "linearizability, waits", "answer clients"},

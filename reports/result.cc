@@ -238,6 +238,28 @@ std::string facts_of_many(const Session& session, std::size_t width) {
                            width);
 }
 
+// Zero is left out, because it also stands for what the servers do not show.
+std::string reach_of_swarm(const Session& session, std::size_t width) {
+    if (!session.selection.contains("--swarm")) return "";
+    static constexpr struct {
+        uint64_t RunRecord::*count;
+        const char *one, *many;
+    } kParts[] = {{&RunRecord::operations_ok, "answer", "answers"},
+                  {&RunRecord::majorities_served, "bare majority served", "bare majorities served"},
+                  {&RunRecord::crashes, "restart", "restarts"},
+                  {&RunRecord::elections_won, "election", "elections"},
+                  {&RunRecord::keys_read_back, "key read back", "keys read back"}};
+    std::array<uint64_t, std::size(kParts)> sums{};
+    for_each_run(session, [&](const RunEntry& run) {
+        for (std::size_t i = 0; i < sums.size(); ++i) sums[i] += run.record.*kParts[i].count;
+    });
+    std::vector<std::string> words;
+    for (std::size_t i = 0; i < sums.size(); ++i) {
+        if (i == 0 || sums[i] > 0) words.push_back(counted(sums[i], kParts[i].one, kParts[i].many));
+    }
+    return paragraph(fmt::format("reached: {}", fmt::join(words, ", ")), width);
+}
+
 // Only for one scenario; --details has that of several.
 std::string evidence_of_steps(const Session& session, const ResultStyle& style) {
     const std::size_t width = style.is_log ? SIZE_MAX : style.columns - kIndent.size();
@@ -275,7 +297,8 @@ std::string passed_text(const Session& session, const ResultStyle& style, std::s
         checks += fmt::format("{}digest {}\n", kIndent,
                               digest_text(single ? first.record.digest : digest_of(session)));
     }
-    const std::string meaning = paragraph(style.meaning, width);
+    const std::string meaning =
+        paragraph(style.meaning, width) + (single ? "" : reach_of_swarm(session, width));
     const std::string out =
         meaning + story + steps +
         (single ? facts_of_run(first.record, width) : facts_of_many(session, width)) + checks;

@@ -21,7 +21,10 @@ std::string rounds_words(const std::vector<uint32_t>& rounds) {
 }  // namespace
 
 void UnmetInRuns::add(const RunRecord& record) {
-    if (!record.has_account || record.verdict() == Verdict::Unknown) return;
+    if (record.verdict() == Verdict::Unknown) return;
+    ++judged_;
+    without_answer_ += std::ranges::contains(record.unmet, kKeyOfNoAnswer, &Unmet::key) ? 1U : 0U;
+    if (!record.has_account) return;
     if (!record.unmet.empty() && record.unmet[0].key == kKeyOfMissedSituation) {
         ++missed_[record.unmet[0].why];
         return;
@@ -29,6 +32,7 @@ void UnmetInRuns::add(const RunRecord& record) {
     const bool is_first = ++runs_ == 1;
     std::map<std::string, Unmet> still;
     for (const Unmet& unmet : record.unmet) {
+        if (unmet.key == kKeyOfNoAnswer) continue;
         if (unmet.key.starts_with(kKeyOfUnserved)) {
             stood_still_ += unmet.key == kKeyOfUnserved ? 1U : 0U;
             ++unserved_;
@@ -55,6 +59,7 @@ void UnmetInRuns::add(const RunRecord& record) {
 }
 
 bool UnmetInRuns::may_be_chance() const {
+    if (has_mostly_no_answer()) return true;
     if (runs_ == 0) return !missed_.empty();
     return std::ranges::any_of(unmet_, [](const auto& each) {
         return !each.second.is_unsupported && each.second.kind != RequirementKind::Advice;
@@ -83,6 +88,12 @@ std::vector<Unmet> UnmetInRuns::all(uint64_t situations_min) const {
     });
     const auto repeated = [](const Unmet& a, const Unmet& b) { return a.why == b.why; };
     all.erase(std::unique(all.begin(), all.end(), repeated), all.end());
+    if (has_mostly_no_answer()) {
+        all.push_back({RequirementKind::OfCheck, kKeyOfNoAnswer,
+                       fmt::format("in {} of {} runs, no client was answered before the recovery, "
+                                   "so the faults have tested little",
+                                   without_answer_, judged_)});
+    }
     if (unserved_ * 4 <= runs_) return all;
     all.push_back({RequirementKind::Advice, kKeyOfUnserved,
                    fmt::format("nemesis: in {} of {} runs, no client was served for over 90 % of "

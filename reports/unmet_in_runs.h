@@ -1,6 +1,7 @@
 // What a scenario asks for, and none of its runs has done (RunRecord::unmet). What only some seeds
 // miss is chance, so more seeds add nothing. Only runs that serve no client under their faults give
-// advice as soon as they are over a quarter.
+// advice as soon as they are over a quarter. The swarm has tested too little if most of its runs
+// have answered nobody.
 #pragma once
 
 #include <cstdint>
@@ -23,6 +24,10 @@ class UnmetInRuns {
     bool has_tested_elections() const { return stood_still_ * 4 <= runs_; }
 
  private:
+    bool has_mostly_no_answer() const { return without_answer_ * 2 > judged_; }
+
+    uint64_t judged_ = 0;                     // all runs with a verdict
+    uint64_t without_answer_ = 0;             // see kKeyOfNoAnswer
     uint64_t runs_ = 0;                       // that have reached the situation of their file
     std::map<std::string, uint64_t> missed_;  // the others, by the assumption that has not held
     uint64_t unserved_ = 0;                   // runs

@@ -105,6 +105,7 @@ std::string counted(uint64_t count, std::string_view one, std::string_view many)
 std::string rounded(Duration span) {
     const double value = static_cast<double>(span.nanos) / 1e9;  // tidy: allow-float only printed
     const bool is_long = span >= milliseconds(99'950);
+    if (span.nanos > 0 && span.nanos < 1000) return fmt::format("{} ns", span.nanos);
     if (span.nanos < 999'500'000) return fmt::format("{:.3g} ms", value * 1e3);
     return is_long ? fmt::format("{:.0f} s", value) : fmt::format("{:.3g} s", value);
 }

@@ -72,6 +72,19 @@ TEST(Tally, AFurtherSeedCanShowAStepOrBreakARule) {
     EXPECT_EQ(third_is(Verdict::Unknown).verdict, Verdict::Unknown) << "it has shown nothing";
 }
 
+TEST(Tally, MostRunsMustAnswerSomebody) {
+    const auto silent_until = [](uint64_t last) {
+        return tallied([=](uint64_t seed) {
+            RunRecord record = with_unmet({});
+            if (seed <= last)
+                record.unmet.push_back({RequirementKind::OfCheck, kKeyOfNoAnswer, ""});
+            return record;
+        });
+    };
+    EXPECT_EQ(silent_until(UINT64_MAX).verdict, Verdict::Unknown);
+    EXPECT_EQ(silent_until(1).verdict, Verdict::Pass) << "further seeds show that it was chance";
+}
+
 TEST(Tally, WhatTheSystemCannotDoIsRequiredOfNamedFiles) {
     const auto report = [](uint64_t) {
         return with_unmet({{RequirementKind::OfFault, "1", "no transfers", true}});

@@ -61,13 +61,21 @@ void shorten(int64_t timeouts, Setup* setup) {
     setup->duration = std::min(setup->duration, std::max(enough, milliseconds(750)));
 }
 
-Setup draw_swarm(uint64_t seed, SwarmTarget target) {
+Setup draw_swarm(uint64_t seed, SwarmTarget target, const SwarmFit& fit) {
     const bool varies = seed >= variation_of(0, 1);
     Draws draws = varies ? Draws(seed % kVariedSeeds, seed / kVariedSeeds) : Draws(seed);
     Setup setup;
     setup.name = fmt::format("swarm_{}", seed);
+    const auto tell_profile = [&](const char* name) {
+        setup.story = fmt::format("Drawn by the swarm from seed {}. Profile: {}.", seed, name);
+    };
+    if (draws.happens("majority_rounds", fit.percent_with_rounds)) {
+        tell_profile("bare majorities");
+        draw_majority_rounds(draws, fit.system, &setup);
+        return setup;
+    }
     const SwarmProfile& profile = draw_profile(draws, target);
-    setup.story = fmt::format("Drawn by the swarm from seed {}. Profile: {}.", seed, profile.name);
+    tell_profile(profile.name);
     draw_members(draws, profile.members, &setup);
     draw_conditions(draws, profile.storage, &setup);
     draw_options(draws, &setup);
@@ -104,6 +112,7 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target) {
         draw_hold_ups(draws, &setup);
         draw_library_start(draws, &setup);
         draw_socket_buffers(draws, &setup);
+        follow_server_times(fit.system, &setup);
     }
     return setup;
 }

@@ -34,8 +34,17 @@ constexpr uint64_t variation_of(uint64_t seed, uint64_t number) {
 // admin requests.
 enum class SwarmTarget : uint8_t { HiddenLog, FixedMembers, Library, Application, KeyValue };
 
+// What else the swarm must know of the system.
+struct SwarmFit {
+    uint64_t percent_with_rounds = 0;  // of the seeds; see NemesisSetup::majority_rounds
+    SystemSetup system = {};           // the times of the seeds follow those of an executable
+};
+// The share that has caught most bugs of such a system (docs/figures.md).
+uint64_t percent_with_rounds(const SystemSetup& system);
+
 // Depends only on its arguments. The setup is named "swarm_<seed>", and a scenario file can express
 // all of it.
-Setup draw_swarm(uint64_t seed, SwarmTarget target = SwarmTarget::KeyValue);
+Setup draw_swarm(uint64_t seed, SwarmTarget target = SwarmTarget::KeyValue,
+                 const SwarmFit& fit = {});
 
 }  // namespace wavetank

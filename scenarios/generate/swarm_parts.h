@@ -46,6 +46,11 @@ void draw_clocks(Draws& draws, Setup* setup);
 // Last, because a turn must be short beside the timeouts of servers and clients.
 void draw_processor(Draws& draws, Setup* setup);
 
+// The whole setup of a seed with rounds of bare majorities, which bring their own requests.
+void draw_majority_rounds(Draws& draws, const SystemSetup& system, Setup* setup);
+// Stretches all times that were drawn for the election timeouts, if an executable is slower.
+void follow_server_times(const SystemSetup& system, Setup* setup);
+
 // --- The shapes of the profiles (swarm_profiles.h). They require the clients. ---
 
 // Any kinds of faults, or none.

@@ -5,7 +5,7 @@ wavetank_layer(NAME scenarios/language
             fields/values.cc
     DEPS core/base core/config core/text scenarios/generate sim/fault sim/figures sim/hosting sim/kernel sim/network
          sim/record sim/run sim/setup sim/timeline sim/workload
-    TEST_DEPS reports
+    TEST_DEPS reports sim/world
     LIBS fmt::fmt
     PROTOS actions.proto cluster.proto scenario.proto timeline.proto)
 if(WAVETANK_FUZZ)

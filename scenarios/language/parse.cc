@@ -87,7 +87,7 @@ void read_servers(const Block& file, Setup* setup) {
 
 // Steps may add clients, so their number is only known at the end.
 void check_clients_of_messages(const Block& file, const Setup& setup) {
-    const uint64_t clients = Clients::positions(setup.workload, extra_clients_for(setup.timeline));
+    const uint64_t clients = Clients::positions(setup.workload, extra_clients_for(setup));
     for (const Block& fault : file.children("message_fault")) {
         for (const char* field : {"from_client", "to_client"}) {
             uint64_t client = 0;
@@ -109,6 +109,8 @@ void for_each_field(ScenarioOrigin* origin, const Visit& visit) {
     visit("swarm", &origin->swarm);
     visit("files_digest", &origin->inputs.files);
     visit("processor_digest", &origin->inputs.processor);
+    visit("start_time", &origin->times.start);
+    visit("failover_time", &origin->times.failover);
     visit("needs", &origin->needs);
 }
 
@@ -130,6 +132,8 @@ void add_block(const char* name, Fields fields, TextTree* tree,
     for_each_field(&fields, [&]<class Value>(const char* field, const Value* value) {
         if constexpr (std::same_as<Value, std::vector<std::string>>) {
             for (const std::string& each : *value) block.add(field, each);
+        } else if constexpr (std::same_as<Value, Duration>) {
+            if (*value != Duration()) block.add(field, to_string(*value));
         } else if (*value != Value()) {
             block.add(field, *value);
         }

@@ -28,6 +28,7 @@ struct ScenarioOrigin {
     bool swarm = false;
     Executable executable = {};
     RealInputs inputs = {};
+    ServerTimes times = {};
     std::vector<std::string> needs = {};
     friend bool operator==(const ScenarioOrigin&, const ScenarioOrigin&) = default;
 };

@@ -36,7 +36,7 @@ void refuse_clients(const Block& file, const std::vector<const char*>& fields, s
 
 void check_clients(const Block& file, const Setup& setup) {
     const WorkloadSetup& workload = setup.workload;
-    const uint32_t extra = extra_clients_for(setup.timeline);
+    const uint32_t extra = extra_clients_for(setup);
     const uint64_t lanes = uint64_t{workload.clients} * workload.lanes + workload.readers;
     const bool watches =
         !workload.watches.never() ||

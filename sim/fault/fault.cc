@@ -19,6 +19,13 @@ bool is_one_of(const Action& action) {
 
 }  // namespace
 
+KvCommand command_of(const Invoke& invoke) {
+    const KvFunction function = invoke.read       ? KvFunction::Get
+                                : invoke.expected ? KvFunction::CompareAndSet
+                                                  : KvFunction::Put;
+    return {function, invoke.key.value(), invoke.value.value_or(""), invoke.expected.value_or("")};
+}
+
 FaultRole fault_role_of(const Action& action) {
     using enum FaultRole;
     if (const auto* links = std::get_if<ChangeLinks>(&action)) {

@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/applications/key_value/kv.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/quorum/configuration.h"
@@ -229,18 +230,25 @@ struct Recover {
 };
 WAVETANK_FIELDS(Recover, target, again, may_fail);
 
-// Extra put operations, first sent to `target`.
+// Extra operations, first sent to `target`.
 struct Invoke {
     static constexpr uint32_t kConcurrentMax = 1000;  // open at the same time, of all steps
     uint32_t count = 1;
     bool concurrent = true;  // each by its own client; else all by one client, one after another
     bool stick = false;      // the client never tries another server
     Target target{.kind = TargetKind::Leader, .servers = {}, .count = 1, .may_be_nobody = true};
-    // Both or none. Without them each put has its own value, and one of a few keys.
+    // Without a key, they are puts, each with its own value and one of a few keys.
     std::optional<std::string> key = {};
-    std::optional<std::string> value = {};
+    std::optional<std::string> value = {};     // only with a key; none for a read
+    std::optional<std::string> expected = {};  // only with a value: it is a compare-and-set
+    bool read = false;
+    // The client sends one request, and no second one. It waits for the reply until its
+    // operation_timeout, or the end of the faults.
+    bool once = false;
 };
-WAVETANK_FIELDS(Invoke, count, concurrent, stick, target, key, value);
+WAVETANK_FIELDS(Invoke, count, concurrent, stick, target, key, value, expected, read, once);
+// Requires a key.
+KvCommand command_of(const Invoke& invoke);
 // The clients of the workload stop invoking operations, or continue.
 struct RunClients {
     bool run = true;

@@ -9,6 +9,8 @@
 #include <memory>
 #include <utility>
 
+#include "sim/fault/majority/rounds.h"
+
 namespace wavetank {
 namespace {
 
@@ -44,6 +46,13 @@ Nemesis::Nemesis(World& world, Agenda& agenda, Faults& faults, const NemesisSetu
       duration_(setup.duration),
       stopping_(world.servers(), 0),
       clock_ahead_(world.servers()) {}
+
+Nemesis::~Nemesis() = default;
+
+void Nemesis::start_rounds(RoundsContext context) {
+    rounds_ = std::make_unique<MajorityRounds>(world_, agenda_, faults_, std::move(context));
+    rounds_->start(setup_.majority_rounds, entry_of_rounds());
+}
 
 void Nemesis::start() {
     for (const NemesisFault& fault : kNemesisFaults) {
@@ -152,6 +161,7 @@ void Nemesis::rest() {
     end_period();
     rests_ = true;
     if (stopped_) return;
+    if (rounds_) rounds_->end();
     for (const auto& [number, end] : std::exchange(active_, {})) end();
 }
 

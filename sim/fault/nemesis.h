@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <utility>
 #include <vector>
 
@@ -15,10 +16,18 @@
 
 namespace wavetank {
 
+class MajorityRounds;
+struct RoundsContext;
+
 class Nemesis {
  public:
     Nemesis(World& world, Agenda& agenda, Faults& faults, const NemesisSetup& setup);
+    ~Nemesis();
 
+    // Requires NemesisSetup::majority_rounds. Call `start` when they have ended.
+    void start_rounds(RoundsContext context);
+    // Null if it has not started any.
+    const MajorityRounds* rounds() const { return rounds_.get(); }
     void start();
     // Starts no further faults. Faults::end_all ends those that are active.
     void stop();
@@ -35,6 +44,7 @@ class Nemesis {
     Requirements::Entry& entry_of(uint64_t number, const char* name);
     auto& entry_of_writes() { return entry_of(std::size(kNemesisFaults), "crash_at_writes"); }
     auto& entry_of_ambush() { return entry_of(std::size(kNemesisFaults) + 1, "ambush"); }
+    auto& entry_of_rounds() { return entry_of(std::size(kNemesisFaults) + 2, "majority_rounds"); }
     // Counts a fault. Its effect is that of the ongoing faults after the one with the number
     // `last_before`. If there are none, it has had its effect at once.
     void count(Requirements::Entry& entry, uint64_t last_before = UINT64_MAX);
@@ -116,6 +126,7 @@ class Nemesis {
     DrawnFaults& drawn_ = faults_.drawn();
     NemesisSetup setup_;
     MembershipChanges membership_changes_;
+    std::unique_ptr<MajorityRounds> rounds_;
     LatencySampler interval_;
     LatencySampler duration_;
     std::map<uint64_t, std::function<void()>> active_;  // what ends each fault, by its number

@@ -98,6 +98,8 @@ struct NemesisSetup {
     // the end.
     uint32_t old_messages = 0;
     uint32_t leader_returns = 0;  // see nemesis_past.cc
+    // No weight: so many rounds come before all other faults (majority/rounds.h).
+    uint32_t majority_rounds = 0;
 };
 
 // A kind of fault. A new one needs a weight in NemesisSetup and in the scenario schema, a row here,
@@ -213,7 +215,7 @@ inline bool has_faults(const NemesisSetup& nemesis) {
     for (const NemesisFault& fault : kNemesisFaults) {
         if (nemesis.*fault.weight > 0) return true;
     }
-    return false;
+    return nemesis.majority_rounds > 0;
 }
 
 }  // namespace wavetank

@@ -46,6 +46,15 @@ inline TimeoutPlaceholders placeholders_for(Duration election_timeout, Duration 
             std::clamp<int64_t>(heartbeat.nanos / milli, 1, election_ms / kHeartbeatsMin)};
 }
 
+// How long the servers have needed in the trial run, rounded up. Zero: the timeouts of a scenario
+// explain it.
+struct ServerTimes {
+    Duration start = {};     // until the first answer
+    Duration failover = {};  // until the next answer, when the leader is gone
+
+    friend bool operator==(const ServerTimes&, const ServerTimes&) = default;
+};
+
 // Digests of what a run depends on besides its seed. Empty: not known.
 struct RealInputs {
     std::string files = {};

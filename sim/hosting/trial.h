@@ -63,6 +63,7 @@ struct ExecutableFacts {
     std::set<uint32_t> answerers = {};         // those that have answered or refused a client
     ExecutableTraits printed = {};             // only those that single lines show
     bool names_commit = false;                 // a pattern has {commit}
+    bool has_entry_lines = false;              // a server has printed one
     std::string last_lines = {};               // of server 1, when the run ended
     RealInputs inputs = {};
     // Set by the caller; may be empty. It gets the real path of each file of the user that is

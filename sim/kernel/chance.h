@@ -48,6 +48,8 @@ enum class ChanceKind : uint32_t {
     Ambush,
     LinkHold,
     HeldFor,
+    CutConnection,
+    MajorityRound,
 };
 
 class Chance {

@@ -24,12 +24,16 @@ struct LinkQuality {
     // Share of the messages between servers that wait until their receiver has its present role
     // again, in a later term or after a restart (sim/world/held_messages.h).
     Ratio hold = {};
+    // Share of the TCP connections that lose all segments in this direction. The others overtake
+    // them.
+    Ratio cut_connections = {};
     friend bool operator==(const LinkQuality&, const LinkQuality&) = default;
 };
 WAVETANK_FIELDS(LinkQuality, latency, loss, duplicate, reorder, reorder_delay, bytes_per_second,
-                queue_bytes_max, corrupt, hold);
+                queue_bytes_max, corrupt, hold, cut_connections);
 inline LinkQuality without_random_faults(LinkQuality quality) {
     quality.loss = quality.duplicate = quality.corrupt = quality.reorder = quality.hold = Ratio();
+    quality.cut_connections = Ratio();
     return quality;
 }
 

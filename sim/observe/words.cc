@@ -8,6 +8,7 @@
 
 #include "core/applications/key_value/kv.h"
 #include "core/env/administration.h"
+#include "core/env/request_id.h"
 #include "core/raft/raft.h"
 #include "core/raft/reasons.h"
 #include "sim/record/history.h"
@@ -254,7 +255,8 @@ std::string words_of_wish(const ClientRequest& request) {
             break;
     }
     const std::string what = words_of_command(request.body.bytes());
-    if (request.kind == RequestKind::Query) return what;
+    // The numbers of a request id are only a hash.
+    if (request.kind == RequestKind::Query || has_request_id(request.session)) return what;
     return fmt::format("{} (session {}, command {})", what, request.session.value(),
                        request.sequence);
 }

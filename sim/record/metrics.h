@@ -27,7 +27,9 @@ struct RunCounts {
     uint64_t disk_stops = 0;           // servers that stopped because of their disk
     uint64_t disks_refused = 0;        // starts that failed because of the disk
     uint64_t servers_replaced = 0;
-    uint64_t voter_changes = 0;  // committed, whichever leader has finished them
+    uint64_t voter_changes = 0;      // committed, whichever leader has finished them
+    uint64_t majorities_served = 0;  // rounds in which a bare majority has answered a write
+    uint64_t keys_read_back = 0;     // after the faults
 };
 
 struct RunCount {
@@ -54,6 +56,8 @@ inline constexpr RunCount kRunCounts[] = {
     {"disks_refused", &RunCounts::disks_refused, "starts refused because of the disk"},
     {"servers_replaced", &RunCounts::servers_replaced, "servers replaced"},
     {"voter_changes", &RunCounts::voter_changes, "changes of the voters"},
+    {"majorities_served", &RunCounts::majorities_served, "bare majorities that served"},
+    {"keys_read_back", &RunCounts::keys_read_back, "written keys read back"},
 };
 
 // --- For timelines. sim/timeline/questions.cc computes the metrics that are no counts. ---

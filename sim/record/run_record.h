@@ -128,6 +128,10 @@ struct Unmet {
 inline constexpr const char* kKeyOfUnserved = "unserved";
 inline constexpr const char* kKeyOfUnservedWithElections = "unserved with elections";
 
+// The key of a run of the swarm in which another Raft has answered nobody before the recovery. It
+// counts if most runs have it.
+inline constexpr const char* kKeyOfNoAnswer = "no answer";
+
 // The only Unmet of a run in which an assumption has not held.
 inline constexpr const char* kKeyOfMissedSituation = "situation";
 

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "core/base/sometimes.h"
@@ -13,6 +14,7 @@
 #include "sim/check/liveness/slow_work.h"
 #include "sim/check/liveness/standstill.h"
 #include "sim/check/liveness/throughput_check.h"
+#include "sim/fault/majority/rounds.h"
 #include "sim/record/check_reasons.h"
 #include "sim/run/simulation_impl.h"
 #include "sim/setup/limits.h"
@@ -63,8 +65,8 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
              : setup.oracles             ? &judge_
                                          : nullptr,
              options.trace),
-      clients_(world_, setup_.workload, extra_clients_for(setup.timeline),
-               setup.oracles ? &judge_ : nullptr, probe_timeout(setup)),
+      clients_(world_, setup_.workload, extra_clients_for(setup), setup.oracles ? &judge_ : nullptr,
+               probe_timeout(setup)),
       timeline_({world_,
                  agenda_,
                  faults_,
@@ -100,10 +102,15 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
     clients_.warm_up_until(Instant{} + setup_.measure.warmup);
     clients_.time_with(&meter_);
     timing_.attach(world_, agenda_);
+    begin();
+}
+
+void Simulation::Impl::begin() {
     world_.start_all();
     clients_.start();
     if (setup_.nemesis) make_nemesis();
-    begin_duration();
+    const bool has_rounds = setup_.nemesis && setup_.nemesis->majority_rounds > 0;
+    if (!has_rounds) begin_duration();
     const Step* transfer = !can_.transfers ? step_with_transfers(setup_) : nullptr;
     if (transfer != nullptr) {
         cut_short(transfer->label + ": the system does not support leadership transfers");
@@ -113,6 +120,7 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
         cut_short("the scenario needs " + need);
         return;
     }
+    if (has_rounds) begin_rounds();
     timeline_.start();
 }
 
@@ -127,6 +135,26 @@ void Simulation::Impl::make_nemesis() {
         nemesis_time_.add_period(from, world_.now(), clients_.outages());
         nemesis_time_.elections_won = world_.counts().elections_won;
     });
+}
+
+void Simulation::Impl::begin_rounds() {
+    const RoundTrip trip = usual_round_trip(setup_);
+    nemesis_->start_rounds(
+        {.clients = clients_,
+         .value_bytes = setup_.workload.value_bytes,
+         .socket_buffer_bytes = setup_.socket_buffer_bytes,
+         .may_crash = has_disk(setup_.system.executable),
+         .survives_kills = setup_.system.library.empty() || setup_.system.is_executable(),
+         .exchange = std::max(trip.link * 2 + trip.disk + trip.turns, microseconds(100)),
+         .failover = failover_time(setup_),
+         .start = setup_.system.times.start,
+         .stuck_after = stuck_time(setup_),
+         .no_service_owed = why_majority_owes_no_service(setup_),
+         .on_stuck =
+             [this](std::string what) {
+                 fail_liveness({std::move(what), {}, kServiceRule});
+             },
+         .on_end = [this] { begin_duration(); }});
 }
 
 void Simulation::Impl::begin_duration() {
@@ -221,8 +249,22 @@ inline void Simulation::Impl::look_at_limits() {
     if (world_.counts().events % StormWatch::kEvery == 0) look_at_load();
 }
 
+// Only the history shows that a whole store has lost a write. Its servers may then be in a loop,
+// and the run would never reach its end. The swarm's histories are cheap to check.
+bool Simulation::Impl::judges_history_early(uint64_t events) const {
+    constexpr uint64_t kLongRun = 16'384;
+    return events >= kLongRun && std::has_single_bit(events) && !can_.uses_our_machine &&
+           setup_.oracles && setup_.known_failures.empty() &&
+           (!setup_.is_from_file || (nemesis_ && nemesis_->rounds() != nullptr));
+}
+
 void Simulation::Impl::look_at_load() {
     const uint64_t events = world_.counts().events;
+    if (judges_history_early(events)) (void)judge_.judge_history();  // the end decides the rest
+    if (findings_.ends_run()) {
+        phase_ = Phase::Over;
+        return;
+    }
     const Clients::Counts& counts = clients_.counts();
     const uint64_t operations = counts.ok + counts.fail + counts.info;
     if (bytes_of_values(setup_.workload, setup_.servers, operations) > kBytesOfValuesMax) {
@@ -315,6 +357,7 @@ void Simulation::Impl::end_of_measuring() {
 
 void Simulation::Impl::heal() {
     timeline_.end_of_faults();
+    clients_.give_up_single_requests();
     if (!questions_.clients_can_be_served()) clients_.stop_counting_answers();
     effects_.end_of_faults();
     faults_are_over_ = true;
@@ -372,6 +415,15 @@ void Simulation::Impl::fail_liveness(RecoveryCheck::Stall stall) {
     findings_.report(stall.rule, what, questions_.who_waits(), std::move(stall.subject));
 }
 
+std::optional<std::string> Simulation::Impl::probe(Client::Extra operation) {
+    Client& client = clients_.prober();
+    client.invoke(std::move(operation));
+    while (!client.free() && step()) {
+    }
+    if (!client.free() || !client.attempt().answered) return std::nullopt;
+    return client.attempt().reply;
+}
+
 Simulation::Simulation(const Setup& setup, uint64_t seed, const RunOptions& options)
     : impl_(std::make_unique<Impl>(setup, seed, options)) {}
 Simulation::~Simulation() = default;
@@ -422,12 +474,20 @@ uint64_t Simulation::unanswered() const {
 }
 
 std::optional<std::string> Simulation::carry_out(const Call& call, ServerId first) {
-    Client& client = impl_->clients().prober();
-    client.invoke({call, first});
-    while (!client.free() && impl_->step()) {
-    }
-    if (!client.free() || !client.attempt().answered) return std::nullopt;
-    return client.attempt().reply;
+    return impl_->probe({call, first});
+}
+
+std::optional<std::string> Simulation::ask_once(const Call& call, ServerId server,
+                                                Duration patience) {
+    return impl_->probe({.command = call, .first = server, .patience = patience, .once = true});
+}
+
+std::function<bool()> Simulation::inject(const Action& action) {
+    return impl_->faults().drawn().inject(action);
+}
+
+Instant Simulation::now() const {
+    return impl_->world().now();
 }
 
 RunRecord run_simulation(const Setup& setup, uint64_t seed, const RunOptions& options) {

@@ -89,6 +89,11 @@ class Simulation {
     // Lets one more client invoke this operation, and handles events until it has ended. It asks
     // `first` first, or any server. Returns the reply; nothing if there is none in time.
     std::optional<std::string> carry_out(const Call& call, ServerId first = {});
+    // The same with one request, for whose reply it waits so long at most.
+    std::optional<std::string> ask_once(const Call& call, ServerId server, Duration patience);
+    // Begins a fault now. The result ends it. Requires targets that list their servers.
+    std::function<bool()> inject(const Action& action);
+    Instant now() const;
 
  private:
     class Impl;

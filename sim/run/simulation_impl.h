@@ -31,6 +31,9 @@ class Simulation::Impl {
     World& world() { return world_; }
     const World& world() const { return world_; }
     Clients& clients() { return clients_; }
+    Faults& faults() { return faults_; }
+    // Returns the reply; nothing if there is none in time.
+    std::optional<std::string> probe(Client::Extra operation);
     std::string awaited() const { return phase_ == Phase::Recovery ? recovery_.missing() : ""; }
 
  private:
@@ -42,11 +45,14 @@ class Simulation::Impl {
     };
 
     void apply_link_setups();
+    void begin();
     void make_nemesis();
+    void begin_rounds();
     void begin_duration();
     bool await_real_event();
     bool real_servers_work();
     void look_at_limits();
+    bool judges_history_early(uint64_t events) const;
     WAVETANK_RARE void look_at_load();
     WAVETANK_RARE void cut_short(const std::string& why);
     void end_of_duration();

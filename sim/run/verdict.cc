@@ -8,6 +8,7 @@
 #include "sim/check/liveness/client_limits.h"
 #include "sim/check/liveness/recovery_time.h"
 #include "sim/check/liveness/standstill.h"
+#include "sim/fault/majority/rounds.h"
 #include "sim/record/check_reasons.h"
 #include "sim/run/run_limits.h"
 #include "sim/run/simulation_impl.h"
@@ -184,7 +185,7 @@ Simulation::Impl::Figures Simulation::Impl::figures() const {
 void Simulation::Impl::judge_evidence() {
     const WorkloadSetup& workload = setup_.workload;
     const bool has_clients =
-        workload.clients + workload.readers > 0 || extra_clients_for(setup_.timeline) > 0;
+        workload.clients + workload.readers > 0 || extra_clients_for(setup_) > 0;
     const uint64_t answered = tests_without_clients(setup_) ? clients_.counts().ok : answered_;
     if (has_clients && answered == 0 && recovery_.is_size_refused()) {
         findings_.unknown(kJudgementRule,
@@ -237,6 +238,11 @@ void Simulation::Impl::list_what_was_tested(Checks& checks) const {
                        "a link, disk or processor may be too slow for them");
     }
     if (setup_.liveness.throughput_period) checks.made("the return to the earlier throughput");
+    if (nemesis_ && nemesis_->rounds() != nullptr) {
+        const char* const what = "the service in each round of a bare majority";
+        const char* const why = nemesis_->rounds()->why_not_judged();
+        why == nullptr ? checks.made(what) : checks.lost(what, why);
+    }
     recovery_.list_checks(checks);
 }
 
@@ -411,7 +417,12 @@ RunRecord Simulation::Impl::finish() {
     record.highest_term = of_scenario.term;
     record.highest_commit = of_scenario.commit;
     record.longest_unavailability = availability_.longest(world_.now());
+    if (nemesis_ && nemesis_->rounds() != nullptr)
+        record.majorities_served = nemesis_->rounds()->served();
+    if (!can_.uses_our_machine) record.keys_read_back = clients_.keys_read_back();
     record_unmet(&record);
+    if (hosted_ && !setup_.has_requirements() && faults_are_over_ && answered_ == 0)
+        record.unmet.push_back({RequirementKind::OfCheck, kKeyOfNoAnswer, ""});
     for (const SometimesMark* mark : sometimes_marks()) {
         if (mark->reached.load()) record.sometimes_reached.emplace_back(mark->name);
     }

@@ -61,6 +61,9 @@ Needs needs_of_link(const LinkQuality& quality, const std::string& block) {
          {!quality.duplicate.never(), block + ".duplicate", {of, "repeated messages"}},
          {!quality.reorder.never(), block + ".reorder", {of, "reordered messages"}},
          {!quality.hold.never(), block + ".hold", {of, "messages that are held back"}},
+         {!quality.cut_connections.never(),
+          block + ".cut_connections",
+          {&Can::sockets, "a Raft with its own sockets"}},
          {!quality.corrupt.never(), block + ".corrupt", {of, "changed messages"}},
          {quality.bytes_per_second > 0, block + ".bytes_per_second", {of, "a limited bandwidth"}}});
 }
@@ -138,10 +141,12 @@ struct ActionNeeds {
     const Setup& setup;
 
     // Every system has processes, links and clients. The needs of questions are added for the step.
-    Needs operator()(
-        const OneOf<Pause, Resume, Partition, HealNetwork, Invoke, RunClients, RunNemesis, Mark,
-                    Expect, MeasureFigure, Choose, Always> auto&) const {
+    Needs operator()(const OneOf<Pause, Resume, Partition, HealNetwork, RunClients, RunNemesis,
+                                 Mark, Expect, MeasureFigure, Choose, Always> auto&) const {
         return {};
+    }
+    Needs operator()(const Invoke& invoke) const {
+        return needs_among({{invoke.expected.has_value(), "", {&Can::cas, "compare-and-set"}}});
     }
     Needs operator()(const Crash& crash) const {
         return needs_among(
@@ -316,6 +321,9 @@ Needs needs_of_nemesis(const NemesisSetup& nemesis, const Setup& setup) {
     add_needs(needs_among({{nemesis.crash_at_writes > 0,
                             "nemesis.crash_at_writes",
                             {&Can::shows_core, "crashes at chosen writes"}},
+                           {nemesis.majority_rounds > 0,
+                            "nemesis.majority_rounds",
+                            {&Can::simulated, "faults at a server's syncs"}},
                            {!nemesis.ambush.never(),
                             "nemesis.ambush",
                             {&Can::simulated, "faults at rare states"}},
@@ -507,6 +515,8 @@ std::string unmet_need(const Setup& setup) {
 std::string unmet_need_of_questions(const Setup& setup) {
     const bool has_keys = setup.workload.commands.empty() || setup.workload.for_key_value;
     const Capabilities can = setup.system.can();
+    if (!has_keys && setup.nemesis && setup.nemesis->majority_rounds > 0)
+        return "the key-value store, because of nemesis.majority_rounds";
     for (const Step& step : setup.timeline) {
         const auto* invoke = step.action ? std::get_if<Invoke>(&*step.action) : nullptr;
         bool needs_keys = invoke != nullptr && invoke->key;

@@ -24,10 +24,14 @@ Duration longest_election_timeout(const Setup& setup) {
     return longest;
 }
 
+Duration failover_time(const Setup& setup) {
+    return std::max(longest_election_timeout(setup), setup.system.times.failover);
+}
+
 RecoveryLimits default_limits(const Setup& setup) {
-    const Duration timeout =
-        std::clamp(longest_election_timeout(setup), milliseconds(500), seconds(86'400));
-    return {timeout * 10, timeout * 20, timeout * 40};
+    const Duration timeout = std::clamp(failover_time(setup), milliseconds(500), seconds(86'400));
+    const Duration start = setup.system.times.start;
+    return {start + timeout * 10, start + timeout * 20, start + timeout * 40};
 }
 
 RecoveryLimits recovery_limits(const Setup& setup) {

@@ -203,13 +203,17 @@ std::string place_of(const Setup& setup, const std::string& block, std::size_t w
 // The largest election_timeout_max of all servers.
 Duration longest_election_timeout(const Setup& setup);
 
+// The same, or what an executable with timeouts of its own has needed to replace its leader.
+Duration failover_time(const Setup& setup);
+
 struct RecoveryLimits {
     Duration leader_within;
     Duration commit_within;
     Duration caught_up_within;
     friend bool operator==(const RecoveryLimits&, const RecoveryLimits&) = default;
 };
-// The limits for a file that gives none. They grow with election timeouts above 500 ms.
+// The limits for a file that gives none. They grow with a failover time above 500 ms, and with the
+// time that a server needs to start.
 RecoveryLimits default_limits(const Setup& setup);
 // Those that it gives, and otherwise the default ones.
 RecoveryLimits recovery_limits(const Setup& setup);

@@ -44,9 +44,10 @@ Node::MakeServer servers_of(const Setup& setup, const HostedSystem* hosted, Real
 
 }  // namespace
 
-uint32_t extra_clients_for(const std::vector<Step>& timeline) {
-    uint64_t extra = 0;
-    for (const Step& step : timeline) {
+uint32_t extra_clients_for(const Setup& setup) {
+    constexpr uint64_t kOfRounds = 200;
+    uint64_t extra = setup.nemesis && setup.nemesis->majority_rounds > 0 ? kOfRounds : 0;
+    for (const Step& step : setup.timeline) {
         if (!step.action) continue;
         if (const auto* invoke = std::get_if<Invoke>(&*step.action)) {
             extra += invoke->concurrent ? invoke->count : 1;
@@ -112,7 +113,7 @@ void set_distances(const Setup& setup, Network* network) {
 WorldSetup world_setup(const Setup& setup, const HostedSystem* hosted, RealServers* real) {
     WorldSetup world;
     world.servers = setup.servers;
-    world.clients = Clients::positions(setup.workload, extra_clients_for(setup.timeline));
+    world.clients = Clients::positions(setup.workload, extra_clients_for(setup));
     world.network = setup.network;
     world.client_network = setup.client_network;
     world.encoded_links = setup.encoded_links;

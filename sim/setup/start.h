@@ -13,7 +13,7 @@ class HostedSystem;  // sim/hosting/hosted_system.h
 class RealServers;   // sim/setup/real_servers.h
 
 // As many as operations of the timeline can be open at the same time.
-uint32_t extra_clients_for(const std::vector<Step>& timeline);
+uint32_t extra_clients_for(const Setup& setup);
 Cluster cluster_of(const Setup& setup);
 Configuration initial_members(const Setup& setup);
 uint32_t priority_of(const Setup& setup, ServerId server);

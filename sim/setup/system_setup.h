@@ -29,7 +29,8 @@ struct SystemSetup {
 
     Executable executable = {};
     std::optional<ExecutableTraits> traits = {};  // nothing before its trial run, which runs need
-    RealInputs inputs = {};                       // of the executable
+    RealInputs inputs = {};                       // these two: of the executable
+    ServerTimes times = {};
 
     bool is_executable() const { return !executable.command.empty(); }
     // True for our own core.

@@ -94,6 +94,10 @@ void fit_clients_to_store(Setup* setup) {
     }
     if (!setup->system.can().cas) remove(&workload.mix.cas, "cas", is_usual_mix);
     remove(&workload.repeats, "repeats", false);  // the store has no request ids
+    if (workload.operation_timeout == WorkloadSetup().operation_timeout) {
+        workload.operation_timeout =
+            std::max(workload.operation_timeout, setup->system.times.failover * 4);
+    }
 }
 
 void add_waiting_servers(Setup* setup) {
@@ -126,7 +130,9 @@ void leave_out_impossible_parts(Setup* setup) {
     // The margins of the timeouts were drawn for Wavetank's own Raft. Another one may also have
     // long timeouts of its own, such as 30 s before it sends a snapshot again.
     setup->liveness.fast_links_and_disks = true;
-    setup->liveness.stuck_after = seconds(60) + setup->options.election_timeout_max * 10;
+    setup->liveness.stuck_after =
+        kStuckAfter + setup->system.times.start +
+        std::max(setup->options.election_timeout_max, setup->system.times.failover) * 10;
     setup->liveness.bare_majority_first = can.replaces_leaders;
     if (!can.sockets) setup->socket_buffer_bytes = kSocketBufferBytes;
     setup->processor.reset();  // a library gets its inputs one by one anyway

@@ -14,7 +14,7 @@ const Step* step_with_transfers(const Setup& setup);
 // If servers lose their disks, adds others that can take their places (sim/fault/replacements.h).
 void add_waiting_servers(Setup* setup);
 // If the system is a whole key-value store, clients use only the operations that it has. Those
-// that the file has asked for are noted as left out.
+// that the file has asked for are noted as left out. Their default timeout outlasts a failover.
 void fit_clients_to_store(Setup* setup);
 
 }  // namespace wavetank

@@ -527,11 +527,16 @@ void Timeline::carry_out(const Invoke& invoke, const Step& step) {
     if (!targets.empty()) first = parts_.world.node(targets.front()).id();
     for (uint32_t i = 0; i < invoke.count; ++i) {
         const Call command =
-            invoke.key ? call_of({KvFunction::Put, *invoke.key, invoke.value.value_or("")})
+            invoke.key ? call_of(command_of(invoke))
                        : parts_.clients.extra_command(fmt::format("t{}", i % 8),
                                                       fmt::format("{}.{}", position_of(step), i));
         parts_.effects.on_invoke(command.body);
-        const Client::Extra operation{command, first, invoke.stick, parts_.effects.entry()};
+        Client::Extra operation{command, first, invoke.stick, parts_.effects.entry()};
+        operation.once = invoke.once;
+        // A server that must not answer is often what such a request tests.
+        if (invoke.once && operation.entry != nullptr && first &&
+            parts_.world.node(targets.front()).running())
+            operation.entry->meet();
         if (!invoke.concurrent) {
             parts_.clients.invoke_in_turn(operation);
         } else if (!parts_.clients.invoke_now(operation)) {

@@ -125,7 +125,7 @@ std::optional<ServerQuestion> absent_key_of(const Expect& question) {
 WrittenKeys::WrittenKeys(const std::vector<Step>& steps, const History& history) {
     for (const Step& step : steps) {
         const auto* invoke = step.action ? std::get_if<Invoke>(&*step.action) : nullptr;
-        if (invoke != nullptr && invoke->key) values_[*invoke->key].insert(invoke->value);
+        if (invoke != nullptr && invoke->value) values_[*invoke->key].insert(invoke->value);
     }
     for (const Operation& operation : history.operations()) {
         if (operation.command.read_only()) continue;

@@ -167,7 +167,7 @@ void Client::wait(Instant deadline, bool replies) {
 std::optional<ClientReply> Client::receive(Instant deadline) {
     if (patience_ > Duration()) deadline = now() + patience_;
     while (inbox_.empty()) {
-        if (now() >= deadline) {
+        if (std::exchange(gives_up_, false) || now() >= deadline) {
             patience_ = {};
             if (patient_) patient_->leave_window();
             return std::nullopt;
@@ -216,6 +216,12 @@ void Client::rest_until_woken() {
 
 void Client::wake() {
     if (idle_) fiber_.resume();
+}
+
+void Client::give_up_single_request() {
+    if (!asks_once_ || !wants_reply_) return;
+    gives_up_ = true;
+    fiber_.resume();
 }
 
 void Client::on_reply(ClientReply reply) {
@@ -324,13 +330,16 @@ void Client::carry_out(const Extra& operation, bool counted) {
     session_.stick(operation.stick);
     patience_ = operation.patience;
     attempt_ = {};
-    awaits_late_answer_ =
-        !operation.may_give_up && !owner_.world_.node(0).capabilities().uses_our_machine;
+    session_.ask_once(asks_once_ = operation.once);
+    awaits_late_answer_ = !operation.may_give_up && !operation.once &&
+                          !owner_.world_.node(0).capabilities().uses_our_machine;
     if (operation.keeps_alive && counted) --owner_.counts_.open;
     attempt_.answered = operation.keeps_alive
                             ? probe_keep_alive()
                             : carry_out(operation.command, counted, now(), nullptr);
+    session_.ask_once(asks_once_ = false);
     if (attempt_.answered && operation.entry != nullptr) operation.entry->meet();
+    if (operation.on_end) operation.on_end(attempt_);
 }
 
 // "The session has expired" is an answer, too.
@@ -355,14 +364,15 @@ std::optional<std::string> Client::talk(const Call& call) {
     const bool careless = kind_.draws && invoked_ % 16 == 0 && command != command_before_;
     const uint64_t number = careless ? invoked_ - 1 : invoked_;
     command_before_ = command;
-    const std::string id = repeats > 0 ? fmt::format("{}/{}", position_, number) : "";
+    // With a request id, no request to open a session comes first.
+    const std::string id = repeats > 0 || asks_once_ ? fmt::format("{}/{}", position_, number) : "";
     had_no_effect_ = !read_only;
     while (true) {
         std::optional<std::string> reply =
             talking([&] { return session_.call(read_only, command, id); });
         had_no_effect_ &= session_.had_no_effect();
         const bool refused = !session_.refused().empty();
-        if (reply || refused || repeats == 0 || !owner_.running_) return reply;
+        if (reply || refused || repeats == 0 || asks_once_ || !owner_.running_) return reply;
         SOMETIMES("a restarted client repeats a command by its request id");
         --repeats;
     }
@@ -392,7 +402,12 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements
     open_ = false;
     --owner_.counts_.open;
     const bool ok = reply.has_value();
-    const bool refused = !session_.refused().empty();
+    const bool has_twin = duplicated != owner_.world_.network().duplicated();
+    attempt_.is_refused = asks_once_ && !ok && session_.had_no_effect() && !has_twin;
+    // For other systems, the oracles that see the log judge such a refusal.
+    const bool refused =
+        !session_.refused().empty() ||
+        (attempt_.is_refused && !owner_.world_.node(0).capabilities().uses_our_machine);
     CHECK_CORE(!ok || !refused);
     ++(ok ? owner_.counts_.ok : refused ? owner_.counts_.fail : owner_.counts_.info);
     owner_.counts_.last_was_given_up = !ok && !refused;
@@ -413,17 +428,20 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements
                                  reply.value_or(""), now());
         owner_.observer_->on_complete(operations[place]);
         // The twin of a refused request, or of a forwarded one, may be accepted.
-        if (had_no_effect_ && !call.read_only() &&
-            duplicated == owner_.world_.network().duplicated())
+        if (had_no_effect_ && !call.read_only() && !has_twin)
             owner_.observer_->on_no_effect(operations[place]);
     }
+    if (ok && (kind_.is_probe || asks_once_)) attempt_.reply = *reply;
+    // It may be the value of a write that nobody has answered.
+    const bool has_seen_value =
+        ok && asks_once_ && call.read_only() && decode_kv_result(*reply).value_or(KvResult()).ok;
     if (ok && kind_.is_probe) {
-        attempt_.reply = *reply;
         owner_.probe_answered_ = true;
         owner_.unread_.erase(call.body);
     } else if (ok && call.kind == Call::Kind::Watch) {
         wait_for_change(call.body, *reply);
-    } else if (ok && !call.read_only() && !owner_.world_.node(0).capabilities().uses_our_machine) {
+    } else if (((ok && !call.read_only()) || has_seen_value) &&
+               !owner_.world_.node(0).capabilities().uses_our_machine) {
         // Nothing but a read shows that a whole store has lost this write.
         owner_.read_later(decode_kv_command(call.body).value().key);
     }
@@ -615,6 +633,12 @@ bool Clients::invoke_now(Client::Extra operation) {
 void Clients::invoke_in_turn(Client::Extra operation) {
     CHECK(clients_.size() > first_extra(setup_) + 1);
     clients_[first_extra(setup_)]->invoke(std::move(operation));
+}
+
+void Clients::give_up_single_requests() {
+    for (const auto& client : clients_) {
+        if (client) client->give_up_single_request();
+    }
 }
 
 bool Clients::has_unsent() const {

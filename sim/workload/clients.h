@@ -15,6 +15,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -69,6 +70,7 @@ class Client final : public ClientTransport, private PatientLane::Host {
     };
     Client(Clients& owner, uint32_t position, SharedSession& shared, Kind kind);
 
+    struct Attempt;
     // An operation that the client did not draw itself.
     struct Extra {
         Call command;
@@ -79,13 +81,17 @@ class Client final : public ClientTransport, private PatientLane::Host {
         Duration patience = {};
         bool keeps_alive = false;  // instead of `command`
         bool may_give_up = false;  // a write to a store, as early as a client of the workload
+        bool once = false;         // see Invoke
+        // Called in the client's fiber, when the operation has ended. May be empty.
+        std::function<void(const Attempt&)> on_end = {};
     };
     // Of the last extra operation.
     struct Attempt {
         bool answered = false;
         std::optional<ReplyStatus> first_reply = {};  // within Extra::patience
-        // Only for the probe.
+        bool is_refused = false;  // with Extra::once: the server has said that it has no effect
         std::string reply = {};
+        // Only for the probe.
         ServerId served_by = {};
         std::set<ServerId> refused_by = {};
     };
@@ -94,6 +100,8 @@ class Client final : public ClientTransport, private PatientLane::Host {
     uint32_t position() const { return position_; }
     void begin() { fiber_.resume(); }
     void wake();
+    // If it waits for the reply to a request that it has sent once, the outcome is unknown now.
+    void give_up_single_request();
     void on_reply(ClientReply reply);
     void on_timer(uint32_t token);
     // If a message to or from `server` was lost, or that server has restarted, a patient client's
@@ -169,6 +177,8 @@ class Client final : public ClientTransport, private PatientLane::Host {
     bool idle_ = false;   // waits until wake() is called
     bool wants_reply_ = false;
     bool awaits_late_answer_ = false;  // see Extra::may_give_up
+    bool asks_once_ = false;           // see Extra::once
+    bool gives_up_ = false;            // until the present wait for a reply has ended
     Instant deadline_ = Instant::never();
     Instant armed_at_ = Instant::never();
     uint32_t armed_token_ = 0;
@@ -244,6 +254,8 @@ class Clients final : public ClientPort {
     [[nodiscard]] bool invoke_now(Client::Extra operation);
     // Invokes an operation at the first extra client, after all earlier ones given to that client.
     void invoke_in_turn(Client::Extra operation);
+    // Ends the operations with Extra::once that are still open.
+    void give_up_single_requests();
     // Starts the probe, which is a put, unless one is in progress. It asks `first` first, or any.
     void start_probe(ServerId first = {});
     bool probe_answered() const { return probe_answered_; }
@@ -255,6 +267,7 @@ class Clients final : public ClientPort {
     // which then takes another one.
     void read_all_again();
     std::size_t keys_unread() const { return unread_.size(); }
+    std::size_t keys_read_back() const { return to_read_back_.size() - unread_.size(); }
     ClientId probe() const { return ClientId(clients_.size()); }
     Client& prober() { return *clients_.back(); }
     // For each kind, the last read of the workload that got no answer.

@@ -78,6 +78,7 @@ struct ExecutableTraits {
     bool shows_votes = false;
     bool shows_commit = false;  // each new commit index, on each server
     bool reports = false;       // by the report line, which promises durable terms and votes
+    bool shows_log = false;     // by entry lines, also after a restart
 
     // --- What it does ---
     bool cas = false;
@@ -95,6 +96,7 @@ struct ExecutableTraits {
         &ExecutableTraits::shows_votes,
         &ExecutableTraits::shows_commit,
         &ExecutableTraits::reports,
+        &ExecutableTraits::shows_log,
         &ExecutableTraits::cas,
         &ExecutableTraits::syncs_files,
         &ExecutableTraits::uses_sockets,
@@ -277,7 +279,8 @@ constexpr Capabilities capabilities_of_executable(const ExecutableTraits& has) {
             .shows_votes = has.shows_votes,
             .shows_durable_terms = has.reports,
             .shows_indexes = has.shows_commit,
-            .shows_only_commit = true,
+            .shows_log = has.shows_log,
+            .shows_only_commit = !has.shows_log,
             .shows_life = has.replicates,
             .cas = has.cas,
             .old_ids = true,

@@ -35,6 +35,8 @@ Instant Drive::free_at() const {
 
 void Drive::finish_at(Instant done) {
     ++syncs_;
+    if (ServerWatcher* watcher = world_.watcher()) [[unlikely]]
+        watcher->on_sync(position_);
     world_.push(done, {EventKind::DiskDone, position_, incarnation_});
 }
 

@@ -377,6 +377,8 @@ void World::send(uint32_t from, Send& send) {
         }
     }
     if (!held_.empty()) release_held(from, &send.message);
+    if (watcher_ != nullptr) [[unlikely]]
+        watcher_->on_send({from, to}, payload_bytes(send.message));
     uint64_t bytes = 0;  // only on a link with a limited bandwidth
     const auto arrivals =
         network_.transit({from, to}, now_, [&] { return bytes = wire_bytes(send.message); });
@@ -453,6 +455,8 @@ void World::reply(uint32_t from, ClientReply reply) {
     digest_.add(reply.request << 8 | static_cast<uint64_t>(reply.status));
     if (makes_round_trip(reply.request)) round_trip(reply);
     if (reply.status == ReplyStatus::SessionExpired) ++counts_.sessions_expired;
+    if (watcher_ != nullptr && reply.status == ReplyStatus::Ok) [[unlikely]]
+        watcher_->on_send(direction, reply.body.size());
     const auto arrivals =
         network_.transit(direction, now_, [&] { return kMessageHeadBytes + reply.body.size(); });
     if (arrivals.count == 0) note_lost(direction, "a reply to a client");

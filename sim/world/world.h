@@ -51,6 +51,17 @@ class AnswerFilter {
     virtual bool passes(const World& world, ServerId from, const ClientReply& reply) = 0;
 };
 
+// Sees what any server does, whatever it shows. It is called within an event, so it may only plan
+// what it does.
+class ServerWatcher {
+ public:
+    virtual ~ServerWatcher() = default;
+    // The disk is given a write or a sync.
+    virtual void on_sync(uint32_t position) = 0;
+    // A message with data leaves for another server, or an answer for a client.
+    virtual void on_send(Network::Direction link, uint64_t bytes) = 0;
+};
+
 struct WorldSetup {
     uint32_t servers = 0;
     uint32_t clients = 0;
@@ -69,6 +80,8 @@ class World {
     void set_client_port(ClientPort* port) { client_port_ = port; }
     void set_answer_filter(AnswerFilter* filter) { answer_filter_ = filter; }
     AnswerFilter* answer_filter() const { return answer_filter_; }
+    void set_watcher(ServerWatcher* watcher) { watcher_ = watcher; }  // may be null
+    ServerWatcher* watcher() const { return watcher_; }
 
     // --- The run ---
     // Handles the next event. `any` is false if there was none. A Control event is left to the
@@ -364,6 +377,7 @@ class World {
     uint64_t reply_sent_in_ = 0;
     ServerId reply_sender_;
     AnswerFilter* answer_filter_ = nullptr;
+    ServerWatcher* watcher_ = nullptr;
     LastRequests last_requests_;
     Reached reached_;
     Requirements requirements_;

@@ -22,6 +22,7 @@ void World::send_bytes(uint32_t from, ServerId to, std::string_view message, std
     }
     if (observer_ != nullptr && !only_acknowledges)
         observer_->on_library_send(nodes_[from]->id(), to, name);
+    if (watcher_ != nullptr && !only_acknowledges) watcher_->on_send(direction, message.size());
     if (!held_.empty()) release_held(from, nullptr);
     const uint64_t bytes = kMessageHeadBytes + message.size();
     const auto arrivals = network_.transit(direction, now_, [bytes] { return bytes; });

@@ -3,7 +3,7 @@ wavetank_layer(NAME tools/runner
             merge_results.cc new_process.cc one_run.cc run_plan.cc runner.cc saved_failures.cc
             scenario_libraries.cc selection.cc simulation_engine.cc varied_scenarios.cc wanted_runs.cc
             executable/client_trial.cc executable/executable_trial.cc executable/saved_executable.cc
-            executable/system_file.cc executable/trial_date.cc
+            executable/system_file.cc executable/time_trial.cc executable/trial_date.cc
             workers/event_watch.cc workers/process_end.cc workers/process_traces.cc
             workers/worker_pool.cc workers/worker_process.cc
     DEPS core/application core/applications/key_value core/base core/process core/text reports reports/export

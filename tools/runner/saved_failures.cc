@@ -98,6 +98,7 @@ ScenarioOrigin origin_of_run(const Runner& runner, const SystemSetup& system,
                 std::ranges::count(record.findings, kDeterminismRule, &Finding::oracle) > 0,
             .executable = system.is_executable() ? system.executable : Executable(),
             .inputs = system.inputs,
+            .times = system.times,
             .needs = system.empty() || failure == nullptr
                          ? std::vector<std::string>()
                          : names_of_needs(system.can(), failure->oracle)};
@@ -193,10 +194,14 @@ std::optional<Error> apply_libraries(Runner& runner, std::vector<LoadedScenario>
     const SystemSetup given = runner.engine().system();
     std::map<std::string, SystemSetup> loaded;
     for (LoadedScenario& file : *files) {
-        const Result<SystemSetup> system = system_of(file, runner, &loaded);
+        Result<SystemSetup> system = system_of(file, runner, &loaded);
         if (!system.ok()) return system.error();
-        warn_of_other_inputs(origin_of(file.text), system.value(), file.file);
+        const ScenarioOrigin origin = origin_of(file.text);
+        warn_of_other_inputs(origin, system.value(), file.file);
+        if (origin.times != ServerTimes() && system.value().is_executable())
+            system.value().times = origin.times;
         const bool is_given = words_of(system.value()) == words_of(given) &&
+                              system.value().times == given.times &&
                               system.value().traits.has_value() == given.traits.has_value();
         for_all &= !is_given && loaded.size() == 1;
         if (is_given) continue;
@@ -213,6 +218,12 @@ std::optional<Error> apply_libraries(Runner& runner, std::vector<LoadedScenario>
         runner.use_system(loaded.at(words_of(given)));
     } else if (for_all && !loaded.empty()) {
         runner.use_system(loaded.begin()->second);
+    }
+    // The scenarios that `shrink` derives from a file have no origin.
+    if (files->size() == 1 && runner.engine().system().is_executable()) {
+        SystemSetup system = runner.engine().system();
+        system.times = files->front().setup.system.times;
+        runner.use_system(system);
     }
     return std::nullopt;
 }

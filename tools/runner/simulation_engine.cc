@@ -163,12 +163,13 @@ std::string SimulationEngine::print(const Setup& setup) const {
 
 Setup SimulationEngine::draw(uint64_t seed) const {
     const Capabilities can = system_.can();
+    const SwarmTarget target = can.shows_only_applied                ? SwarmTarget::HiddenLog
+                               : !can.admin_requests                 ? SwarmTarget::FixedMembers
+                               : !system_.empty()                    ? SwarmTarget::Library
+                               : machine_ == make_machine<KvMachine> ? SwarmTarget::KeyValue
+                                                                     : SwarmTarget::Application;
     Setup setup =
-        draw_swarm(seed, can.shows_only_applied                ? SwarmTarget::HiddenLog
-                         : !can.admin_requests                 ? SwarmTarget::FixedMembers
-                         : !system_.empty()                    ? SwarmTarget::Library
-                         : machine_ == make_machine<KvMachine> ? SwarmTarget::KeyValue
-                                                               : SwarmTarget::Application);
+        draw_swarm(seed, target, {examples_.empty() ? percent_with_rounds(system_) : 0, system_});
     setup.system = system_;
     if (!system_.empty()) leave_out_impossible_parts(&setup);
     return with_application(std::move(setup), system_);

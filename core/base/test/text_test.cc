@@ -41,6 +41,7 @@ TEST(Text, TimesHaveThreeDigitsAndAUnit) {
     EXPECT_EQ(rounded(milliseconds(2'714)), "2.71 s");
     EXPECT_EQ(rounded(milliseconds(134'200)), "134 s");
     EXPECT_EQ(rounded(microseconds(12)), "0.012 ms");
+    EXPECT_EQ(rounded(nanoseconds(5)), "5 ns");
 }
 
 TEST(Text, ShellWordsAreQuotedWhenTheyNeedIt) {

@@ -56,7 +56,7 @@ const std::vector<NamedAction>& all_actions() {
         {"backup", "make a backup", MakeBackup{}},
         {"restore_backup", "restore the backup into a new cluster", RestoreBackup{}},
         {"recover", "make a new cluster of {target} alone", Recover{}},
-        {"invoke", "invoke extra puts", Invoke{}},
+        {"invoke", "invoke extra operations", Invoke{}},
         {"stop_clients", "stop the clients", RunClients{false}},
         {"start_clients", "let the clients go on", RunClients{true}},
         {"stop_nemesis", "end the random faults", RunNemesis{false}},
@@ -226,9 +226,14 @@ inline void check_fields(const Block& block, Always* always) {
 }
 
 inline void check_fields(const Block& block, Invoke* invoke) {
-    if (invoke->key.has_value() != invoke->value.has_value()) {
+    if (invoke->read && (!invoke->key || invoke->value || invoke->expected)) {
+        block.error("read", "a read needs key, and has neither value nor expected");
+    } else if (!invoke->read && invoke->key.has_value() != invoke->value.has_value()) {
         block.error(invoke->key ? "key" : "value", "a put needs key and value; give both, or none");
+    } else if (invoke->expected && !invoke->key) {
+        block.error("expected", "a compare-and-set needs key and value, too");
     }
+    if (invoke->once && invoke->stick) block.error("stick", "once asks only one server anyway");
     if (!invoke->concurrent || invoke->count <= Invoke::kConcurrentMax) return;
     block.error("count", fmt::format("at most {} operations can be invoked at the same time; use "
                                      "fewer, or concurrent: false",

@@ -196,9 +196,9 @@ template <class Fields>
 void list_fields(const Fields& f, const NemesisSetup&) {
     WAVETANK_EACH_FIELD(NemesisSetup, interval, duration, wait_for_answer)
     for (const NemesisFault& fault : kNemesisFaults) f(fault.name, fault.weight);
-    WAVETANK_EACH_FIELD(NemesisSetup, crash_at_writes, ambush, follow_up, slow, lossy, corrupt,
-                        slow_write, voters_min, witnesses_max, clock_step_max, drift_ppm_max,
-                        keep_majority_running, active_max)
+    WAVETANK_EACH_FIELD(NemesisSetup, majority_rounds, crash_at_writes, ambush, follow_up, slow,
+                        lossy, corrupt, slow_write, voters_min, witnesses_max, clock_step_max,
+                        drift_ppm_max, keep_majority_running, active_max)
 }
 inline void check_fields(const Block& block, NemesisSetup* nemesis) {
     block.read("voters_min", &nemesis->voters_min, Range{.min = 1, .max = block.notes().servers});
@@ -328,6 +328,10 @@ void read_setup_fields(const Block& file, Setup* setup) {
         file.child("client_network")
             .error("hold",
                    "hold is for messages between servers; use reorder for those of clients");
+    }
+    if (!setup->client_network.cut_connections.never()) {
+        file.child("client_network")
+            .error("cut_connections", "cut_connections is for the links between servers");
     }
     const std::vector<Block> disks = file.children("server_disk");
     for (std::size_t i = 0; i < disks.size() && mistakes == file.notes().mistakes.size(); ++i) {

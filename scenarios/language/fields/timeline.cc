@@ -130,12 +130,13 @@ const NumberQuestion* number_question_of(const Expect& expect) {
 // What the nemesis can do: it ends at once, judges nothing, and has no names of servers.
 bool can_be_independent(const Action& action) {
     const auto is_named = [](const Target* target) { return !target->name.empty(); };
+    if (const auto* invoke = std::get_if<Invoke>(&action))
+        return invoke->once && !is_named(&invoke->target);
     const auto is_done_at_once = []<class Kind>(const Kind&) {
-        return !std::disjunction_v<std::is_same<Kind, MakeBackup>,
-                                   std::is_same<Kind, RestoreBackup>, std::is_same<Kind, Recover>,
-                                   std::is_same<Kind, RunNemesis>, std::is_same<Kind, Mark>,
-                                   std::is_same<Kind, MeasureFigure>, std::is_same<Kind, Invoke>,
-                                   std::is_same<Kind, RunClients>>;
+        return !std::disjunction_v<
+            std::is_same<Kind, MakeBackup>, std::is_same<Kind, RestoreBackup>,
+            std::is_same<Kind, Recover>, std::is_same<Kind, RunNemesis>, std::is_same<Kind, Mark>,
+            std::is_same<Kind, MeasureFigure>, std::is_same<Kind, RunClients>>;
     };
     return std::visit(is_done_at_once, action) && question_of(action) == nullptr &&
            std::ranges::none_of(targets_of(action), is_named);

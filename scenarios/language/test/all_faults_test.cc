@@ -133,7 +133,7 @@ TEST(AllFaults, EachRandomOneActsOrIsNamed) {
     for (const char* setting :
          {"interval", "duration", "follow_up", "slow", "lossy", "corrupt", "slow_write",
           "voters_min", "witnesses_max", "clock_step_max", "drift_ppm_max", "keep_majority_running",
-          "active_max", "wait_for_answer"})
+          "active_max", "wait_for_answer", "majority_rounds"})
         EXPECT_EQ(kinds.erase(setting), 1U);
     for (const std::string& kind : kinds) {
         SCOPED_TRACE(kind);

@@ -14,6 +14,10 @@ foreach(part example bugs losses values saved mistakes starts features patterns 
     add_test(NAME executable_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/executable_test.sh ${part} $<TARGET_FILE:wavetank>)
 endforeach()
+foreach(part rounds times entries connections)
+    add_test(NAME executable_depth_${part}
+             COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/depth_test.sh ${part} $<TARGET_FILE:wavetank>)
+endforeach()
 foreach(part swarm conditions saved)
     add_test(NAME executable_habits_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/habits_test.py $<TARGET_FILE:wavetank> ${part})

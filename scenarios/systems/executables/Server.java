@@ -173,7 +173,7 @@ public final class Server {
         }
     }
 
-    // This line is optional. With it, Wavetank also checks terms and votes.
+    // This line is optional, like that of putEntry. With them, Wavetank also checks terms, votes and logs.
     private void report() {
         makeDurable();
         String line = "wavetank: term=" + currentTerm + " role=" + role + " vote=" + votedFor
@@ -234,6 +234,8 @@ public final class Server {
     private void putEntry(int index, Entry entry) {
         log.subList(index, log.size()).clear();
         log.add(entry);
+        System.out.println("wavetank: entry=" + index + " term=" + entry.term + " data=" + entry.command.hashCode());
+        lastReport = "";
     }
 
     private void append(int index, Entry entry) {

@@ -49,6 +49,7 @@ const lastIndex = () => log.length - 1;
 
 const file = await fs.open(`${folder}/log`, 'a+');
 let unwritten = '';
+let unreported = '';
 /** @type {(() => void)[]} */
 let afterWrite = [];
 let isWriting = false;
@@ -75,14 +76,14 @@ async function whenDurable(action) {
   isWriting = true;
   await null; // The caller may save more.
   while (afterWrite.length > 0) {
-    const [actions, text, state] = [afterWrite, unwritten, { currentTerm, role, votedFor }];
+    const [actions, text, state] = [afterWrite, unwritten, takeReport()];
     [afterWrite, unwritten] = [[], ''];
     if (text !== '') {
       await file.appendFile(text);
       await file.datasync();
     }
-    for (const each of actions) each();
     report(state);
+    for (const each of actions) each();
   }
   isWriting = false;
 }
@@ -96,7 +97,7 @@ async function recover() {
     const text = line.slice(line.indexOf(' ') + 1);
     if (line !== lineOf(text)) break;
     const record = JSON.parse(text);
-    if (record.entry) log.splice(record.index, Infinity, record.entry);
+    if (record.entry) putEntry(record.index, record.entry);
     else ({ currentTerm, votedFor } = record);
     sound += line.length + 1;
   }
@@ -108,15 +109,18 @@ async function recover() {
   await parent.close();
 }
 
+// These lines are optional. With them, Wavetank also checks terms, votes and logs.
+function takeReport() {
+  const lines = `${unreported}wavetank: term=${currentTerm} role=${role} vote=${votedFor} commit=${commitIndex}`;
+  unreported = '';
+  return lines;
+}
+
 let lastReport = '';
-/**
- * This line is optional. With it, Wavetank also checks terms and votes.
- * @param {{currentTerm: number, role: string, votedFor: number}} durable
- */
+/** @param {string} durable */
 function report(durable) {
-  const line = `wavetank: term=${durable.currentTerm} role=${durable.role} vote=${durable.votedFor} commit=${commitIndex}`;
-  if (line !== lastReport) console.log(line);
-  lastReport = line;
+  if (durable !== lastReport) console.log(durable);
+  lastReport = durable;
 }
 
 // --- Raft ---
@@ -143,8 +147,17 @@ function send(to, fields) {
  * @param {number} index
  * @param {Entry} entry
  */
-function append(index, entry) {
+function putEntry(index, entry) {
   log.splice(index, Infinity, entry);
+  unreported += `wavetank: entry=${index} term=${entry.term} data=${entry.command.slice(0, 50)}\n`;
+}
+
+/**
+ * @param {number} index
+ * @param {Entry} entry
+ */
+function append(index, entry) {
+  putEntry(index, entry);
   save({ index, entry });
 }
 
@@ -300,5 +313,5 @@ const listener = net.createServer((socket) => {
   });
 });
 await once(listener.listen(PORT, addresses[id - 1]), 'listening');
-report({ currentTerm, role, votedFor });
+report(takeReport());
 waitForLeader();

@@ -20,7 +20,7 @@ uint64_t chance_to_arrive(const LinkQuality& link, uint32_t messages, const Setu
         std::min(setup.workload.request_timeout, setup.options.election_timeout_min);
     const Ratio late = largest_latency(link.reorder_delay) * 2 > patience ? link.reorder : Ratio();
     uint64_t chance = kCertain;
-    for (const Ratio fault : {link.loss, link.hold, link.corrupt, late}) {
+    for (const Ratio fault : {link.loss, link.hold, link.cut_connections, link.corrupt, late}) {
         const uint64_t spared = (Ratio::always().parts() - fault.parts()) / 4;
         for (uint32_t i = 0; i < messages; ++i) chance = chance * spared / kCertain;
     }
@@ -189,6 +189,21 @@ bool every_server_can_win(const Setup& setup) {
 bool has_time_to_spare(const Setup& setup) {
     return setup.system.empty() ||
            slowest_round_trip(setup).total() * 8 < setup.options.election_timeout_min;
+}
+
+const char* why_majority_owes_no_service(const Setup& setup) {
+    if (!setup.liveness.owed || setup.beyond_limit) return "the scenario does not ask for it";
+    if (!setup.timeline.empty()) return "steps may add other faults";
+    if (setup.members || has_witnesses(setup)) return "not all servers are ordinary voters";
+    const bool is_narrow = carried_value_bytes(setup) < UINT32_MAX / 4;
+    if (chance_of_attempt(setup) < kCertain || !setup.message_faults.empty() || is_narrow)
+        return "messages may be lost, or wait in queues";
+    if (!every_server_can_win(setup) || !has_time_to_spare(setup) || !setup.clocks.empty() ||
+        setup.hold_ups)
+        return "links, disks, clocks or hold-ups may keep servers from winning an election";
+    if (setup.workload.operation_timeout < failover_time(setup) * 4)
+        return "operation_timeout is shorter than four elections";
+    return nullptr;
 }
 
 ServiceJudge::Setup service_of(const Setup& setup) {

@@ -19,6 +19,9 @@ bool every_server_can_win(const Setup& setup);
 // message.
 bool has_time_to_spare(const Setup& setup);
 
+// Null if each bare majority must serve while the other servers are wholly cut off.
+const char* why_majority_owes_no_service(const Setup& setup);
+
 ServiceJudge::Setup service_of(const Setup& setup);
 // The promise with which an adapter would get the waits of clients checked; Other if there is none.
 CheckReason missing_promise_of_service(const Capabilities& can);

@@ -88,6 +88,8 @@ void ExecutableServer::go_on() {
         has_moved |= link_->exchange();
     }
     run_.facts.states[host_->id] = status_.state();
+    run_.facts.states[host_->id].last = status_.log().last_index();
+    run_.facts.has_entry_lines = run_.printed.entry;
     Instant next = Instant::never();
     for (const Program* program : {&server_, &client_}) {
         if (!program->process) continue;
@@ -124,7 +126,24 @@ wt_state ExecutableServer::state() const {
     wt_state state = status_.state();
     if (state.term == 0 && !run_.traits.shows_leaders)
         state.role = run_.last_to_answer == host_->id ? WT_LEADER : WT_FOLLOWER;
+    if (run_.traits.shows_log) {
+        state.first = status_.log().snapshot() + 1;
+        state.last = status_.log().last_index();
+    }
     return state;
+}
+
+wt_entry ExecutableServer::entry(uint64_t index) const {
+    const PrintedLog::Entry& entry = status_.log().at(index);
+    return {.term = entry.term, .data = wt_of(entry.data.data(), entry.data.size())};
+}
+
+OutputFacts ExecutableServer::output_facts() const {
+    return {.has_state = status_.has_state(),
+            .is_durable = run_.traits.reports && status_.is_reported(),
+            .last_message = last_message_,
+            .hides_entries = status_.log().has_more(),
+            .snapshot = LogIndex(run_.traits.shows_log ? status_.log().snapshot() : 0)};
 }
 
 void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer& answer) {

@@ -56,9 +56,9 @@ class ExecutableServer {
     void on_end_of_event(bool node_has_sent);
 
     wt_state state() const;
-    OutputFacts output_facts() const {
-        return {status_.has_state(), run_.traits.reports && status_.is_reported(), last_message_};
-    }
+    // Requires an index of the log that `state` shows.
+    wt_entry entry(uint64_t index) const;
+    OutputFacts output_facts() const;
 
  private:
     // The node, as one process or the link sees it.

@@ -39,6 +39,9 @@ void set_functions(bool is_ext4, SystemLibrary* library) {
             .copy(text, size - 1);
     };
     library->look = [](void* server, wt_state* state) { *state = server_at(server).state(); };
+    library->entry = [](void* server, uint64_t index, wt_entry* entry) {
+        *entry = server_at(server).entry(index);
+    };
     library->output_facts = [](void* server) { return server_at(server).output_facts(); };
     library->on_end_of_event = [](void* server, bool has_sent) {
         server_at(server).on_end_of_event(has_sent);

@@ -11,7 +11,7 @@
 namespace wavetank {
 namespace {
 
-constexpr std::string_view kReportMark = "wavetank: term=";
+constexpr std::string_view kOwnMark = "wavetank: ";
 constexpr std::string_view kDigitsExpression = "[0-9]+";
 constexpr TextPattern::Field kStatusFields[] = {
     {"term", kDigitsExpression},   {"role", "[A-Za-z_-]+"},  {"role=leader", ""},
@@ -59,8 +59,13 @@ std::set<std::string_view> kinds_of_facts(const TextPattern& pattern) {
 }
 
 std::optional<Error> PrintedStatus::on_line(std::string_view line) {
-    if (const std::size_t at = line.find(kReportMark); at != line.npos)
-        return on_report(line.substr(line.find("term=", at)));
+    for (std::size_t at = 0; (at = line.find(kOwnMark, at)) != line.npos;) {
+        const std::string_view fields = line.substr(at += kOwnMark.size());
+        if (fields.starts_with("term=")) return on_report(fields);
+        if (!fields.starts_with("entry=") && !fields.starts_with("snapshot=")) continue;
+        kinds_.entry = true;
+        return log_.on_line(fields);
+    }
     if (patterns_.empty()) return std::nullopt;
     const std::string plain = without_colours(line);
     for (std::size_t place = 0; place < patterns_.size(); ++place) {
@@ -96,6 +101,7 @@ std::optional<Error> PrintedStatus::on_report(std::string_view fields) {
         .term = *numbers["term"], .role = *role, .commit = index, .applied = index, .last = index};
     state_.vote = static_cast<uint32_t>(*numbers["vote"]);
     has_state_ = is_reported_ = kinds_.report = true;
+    log_.on_report();
     kinds_.vote |= state_.vote != 0;
     return std::nullopt;
 }

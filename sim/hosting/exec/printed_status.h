@@ -15,6 +15,7 @@
 
 #include "core/base/result.h"
 #include "core/system/wavetank_system.h"
+#include "sim/hosting/exec/printed_log.h"
 #include "sim/hosting/exec/text_pattern.h"
 
 namespace wavetank {
@@ -30,6 +31,7 @@ struct PrintedKinds {
     bool follower = false;
     bool vote = false;
     bool report = false;
+    bool entry = false;
     std::set<std::size_t> patterns = {};  // the places of those that have matched
 };
 
@@ -40,11 +42,12 @@ class PrintedStatus {
                   PrintedKinds& kinds)
         : patterns_(patterns), id_(id), servers_(servers), kinds_(kinds) {}
 
-    // An error for a report line that is wrong.
+    // An error for a report line or a line of the log that is wrong.
     std::optional<Error> on_line(std::string_view line);
 
     // Its indexes are all the commit index.
     const wt_state& state() const { return state_; }
+    const PrintedLog& log() const { return log_; }
     bool is_reported() const { return is_reported_; }
     // False until a line has named its term. It has no role then.
     bool has_state() const { return has_state_; }
@@ -58,6 +61,7 @@ class PrintedStatus {
     uint32_t servers_;
     PrintedKinds& kinds_;
     wt_state state_{};
+    PrintedLog log_;
     bool has_state_ = false;
     bool is_reported_ = false;
 };

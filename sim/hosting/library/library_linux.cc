@@ -71,7 +71,18 @@ std::vector<std::string> LibraryLinux::crash(CrashCause cause) {
 }
 
 void LibraryLinux::receive(uint32_t from, std::string_view message) {
-    server_.has_received_ = calls().receive(from, message);
+    World& world = server_.world_;
+    const Network::Direction link{from - 1, server_.node_.position()};
+    std::string left;
+    if (const Ratio cut = world.network().present(link).quality.cut_connections; !cut.never()) {
+        left = without_connections(message, [&](int64_t end) {
+            const auto ordinal = static_cast<uint64_t>(end);
+            return cut.happens(world.chance().draw(ChanceKind::CutConnection, 0, ordinal));
+        });
+        if (left != message) server_.trace(TraceKind::Lost, "the data of a cut connection is lost");
+        message = left;
+    }
+    server_.has_received_ = !message.empty() && calls().receive(from, message);
     go_on();
 }
 

@@ -68,7 +68,10 @@ void LibraryServer::look() {
     if (is_half_changed) return hide();
     seen_ = now;
     const auto output_facts = start_.library->output_facts;
-    has_shown_state_ = output_facts == nullptr || output_facts(start_.server).has_state;
+    const OutputFacts printed =
+        output_facts != nullptr ? output_facts(start_.server) : OutputFacts{.has_state = true};
+    has_shown_state_ = printed.has_state;
+    if (output_facts != nullptr) loaded_ = printed.snapshot;
     if (!linux_.is_of_kit())
         has_sent_ |= linux_.has_promised(now.term != before.term || now.vote != before.vote);
     if (seen_.first == 0) seen_.first = 1;
@@ -87,7 +90,7 @@ void LibraryServer::look() {
     show(before, is_behind);
     // The thread that copies the state for the adapter may be the one that is held up.
     if (hold_ups_.any() || start_.library->is_held_up(start_.server) ||
-        is_locked(*start_.library, start_.server))
+        is_locked(*start_.library, start_.server) || printed.hides_entries)
         hide();
 }
 

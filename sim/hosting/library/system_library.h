@@ -25,6 +25,8 @@ struct OutputFacts {
     bool has_state = false;   // it has printed a term
     bool is_durable = false;  // so are its term and vote, once the disk has nothing left to do
     std::optional<Instant> last_message = {};  // see HostedServer
+    bool hides_entries = false;                // it has more than its state shows
+    LogIndex snapshot = {};                    // see LibraryStep::loaded
 };
 
 // The host of each server. The C interface has no use for these functions, because a library

@@ -68,6 +68,16 @@ bool has_only_acknowledgements(std::string_view message) {
     return true;
 }
 
+std::string without_connections(std::string_view message,
+                                const std::function<bool(int64_t end)>& is_cut) {
+    std::string left(1, kTcpMessage);
+    for (std::string_view rest = message.substr(1); !rest.empty();) {
+        const TcpSegment segment = TcpSegment::take_from(rest);
+        if (!is_cut(segment.from)) segment.append_to(left);
+    }
+    return left.size() > 1 ? left : "";
+}
+
 std::string words_of_tcp(std::string_view message,
                          const std::function<std::string(std::string_view)>& describe) {
     std::vector<std::string> parts;

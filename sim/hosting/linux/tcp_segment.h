@@ -55,6 +55,9 @@ struct TcpSegment {
 };
 
 bool has_only_acknowledgements(std::string_view message);
+// The message without the segments whose sending end is cut; empty if none is left.
+std::string without_connections(std::string_view message,
+                                const std::function<bool(int64_t end)>& is_cut);
 // "connects to port 7000", "AppendEntries{Term:4}", "120 bytes". Empty if the message has only
 // acknowledgements. `describe` may have words for the data of a write.
 std::string words_of_tcp(std::string_view message,

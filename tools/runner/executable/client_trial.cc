@@ -74,6 +74,8 @@ class Trial {
     Simulation& simulation_;
     const ExecutableFacts& facts_;
     std::array<Results, kAttempts.size()> results_;
+    std::optional<Instant> first_answer_;
+    Duration slowest_;  // of the later writes
 };
 
 // Returns true if the result is right.
@@ -87,6 +89,7 @@ bool Trial::attempt(Place place, uint32_t round, ServerId first) {
                                                                 : place == Write ? WT_WRITE
                                                                                  : WT_CAS);
     const uint64_t unclear = answers.not_understood;
+    const Instant began = simulation_.now();
     const std::optional<std::string> reply = simulation_.carry_out(
         call_of({planned.function, numbered(planned.key), reads ? "" : numbered(planned.value),
                  numbered(planned.expected)}),
@@ -98,6 +101,9 @@ bool Trial::attempt(Place place, uint32_t round, ServerId first) {
         ++results.unanswered;
         return false;
     }
+    // The other operations may first have asked a server that is silent.
+    if (first_answer_ && place == Write) slowest_ = std::max(slowest_, simulation_.now() - began);
+    first_answer_ = first_answer_.value_or(simulation_.now());
     const KvResult result = decode_kv_result(*reply).value();
     const bool is_right =
         result.ok == planned.is_ok && (!reads || result.value == numbered(planned.value));
@@ -181,7 +187,9 @@ TriedClients Trial::conclusion() const {
     // The lines and Maelstrom's messages leave it to the server whether it has compare-and-set.
     const bool is_named = !executable_.http.empty() || executable_.client.starts_with("etcd");
     TriedClients tried{.is_served = true,
-                       .cas = setup_.system.can().cas && (is_named || is_served(Swap))};
+                       .cas = setup_.system.can().cas && (is_named || is_served(Swap)),
+                       .first_answer = first_answer_.value() - Instant{},
+                       .slowest = slowest_};
     for (const Place place : {ReadBack, ReadMissing, Swap, ReadSwapped, SwapOther, SwapMissing}) {
         if ((place >= Swap && !tried.cas) || (place == SwapMissing && !is_served(place))) break;
         tried.mistake = mistake_at(place);

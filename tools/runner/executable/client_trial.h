@@ -21,8 +21,10 @@ inline constexpr Duration kTimeForFirstAnswer = seconds(40);
 struct TriedClients {
     std::string mistake = {};  // it begins with the option that is wrong; empty: there is none
     std::vector<std::string> warnings = {};
-    bool is_served = false;  // a write was answered
-    bool cas = false;        // the servers have it
+    bool is_served = false;      // a write was answered
+    bool cas = false;            // the servers have it
+    Duration first_answer = {};  // since the beginning of the run
+    Duration slowest = {};       // of the writes that were answered after it
 };
 
 // `facts` are those that `simulation` fills, which has no clients of its own. `on_served` is called

@@ -13,6 +13,7 @@
 #include "sim/observe/observation.h"
 #include "sim/run/simulation.h"
 #include "tools/runner/executable/client_trial.h"
+#include "tools/runner/executable/time_trial.h"
 #include "tools/runner/executable/trial_date.h"
 #include "tools/runner/workers/isolated.h"
 #include "worker.pb.h"
@@ -46,8 +47,11 @@ Setup setup_of_trial(const SystemSetup& system) {
 struct Observed {
     TriedClients clients;
     ExecutableFacts facts;
+    ExecutableFacts without_faults;  // a copy from before the first one
     uint32_t servers = 0;
     bool has_synced = false;
+    std::optional<Duration> failover;
+    bool shows_log_again = true;
 };
 
 // Sends one note, at the first answer.
@@ -74,6 +78,14 @@ Observed observe(const SystemSetup& system, TrialDate& date, bool has_rounds,
         while (seen.clients.mistake.empty() && !is_over(simulation.time_of_next_event()) &&
                simulation.step()) {
         }
+        seen.without_faults = seen.facts;
+        if (has_rounds && seen.clients.mistake.empty()) {
+            seen.failover =
+                try_failovers(setup, simulation, std::max(seen.clients.slowest, milliseconds(10)));
+            if (has_disk(system.executable) && seen.facts.has_entry_lines &&
+                seen.facts.states.at(1).term > 0)
+                seen.shows_log_again = shows_log_again(simulation, seen.facts);
+        }
     }
     seen.has_synced = watch.has_synced;
     return seen;
@@ -85,7 +97,7 @@ std::string with_output(const std::string& words, const std::string& output) {
 
 // Empty if all that the user has named takes part.
 std::string mistake_of_processes(const Executable& executable, const Observed& seen) {
-    const ExecutableFacts& facts = seen.facts;
+    const ExecutableFacts& facts = seen.without_faults;
     if (!executable.client_command.empty() &&
         !facts.ports_of_client_program.contains(facts.client_port)) {
         return fmt::format(
@@ -105,12 +117,13 @@ std::string mistake_of_processes(const Executable& executable, const Observed& s
 }
 
 // Adds what the lines of all servers together show. Returns the mistake of the patterns, if any.
-std::string learn_from_lines(const Executable& executable, const ExecutableFacts& facts,
+std::string learn_from_lines(const Executable& executable, const Observed& seen,
                              ExecutableTraits* traits, worker::TriedExecutable* tried) {
+    const ExecutableFacts& facts = seen.facts;
     std::size_t leaders = 0;
     uint64_t lowest = UINT64_MAX;
     uint64_t highest = 0;
-    for (const auto& [id, state] : facts.states) {
+    for (const auto& [id, state] : seen.without_faults.states) {
         leaders += state.role == WT_LEADER && state.term > 0 ? 1 : 0;
         lowest = std::min(lowest, state.commit);
         highest = std::max(highest, state.commit);
@@ -118,7 +131,16 @@ std::string learn_from_lines(const Executable& executable, const ExecutableFacts
     traits->shows_leaders = leaders > 0;
     // An index that is printed only now and then would make a correct server seem to lag.
     traits->shows_commit =
-        leaders > 0 && lowest == highest && lowest >= facts.answers[WT_WRITE].done;
+        leaders > 0 && lowest == highest && lowest >= seen.without_faults.answers[WT_WRITE].done;
+    traits->shows_log = facts.has_entry_lines && traits->reports && seen.shows_log_again;
+    if (facts.has_entry_lines && !traits->reports)
+        tried->add_warnings("the entries that the servers print are not used without report lines");
+    if (!seen.shows_log_again) {
+        tried->set_lost_log(
+            "the logs were not checked: after a restart in the trial run, server 1 has printed a "
+            "report line with an empty log; before that line, print each entry that it reads from "
+            "its disk");
+    }
     if (!executable.status.empty() && leaders == 0) {
         return with_output(
             "--status: in a trial run, no pattern shows the leader and its term\nserver 1 has run",
@@ -162,10 +184,14 @@ worker::TriedExecutable try_here(const SystemSetup& system, TrialDate& date, boo
     if (!seen.clients.is_served && facts.answers[WT_WRITE].not_understood == 0)
         mistake = with_output(mistake, facts.last_lines);
     if (mistake.empty()) mistake = mistake_of_processes(system.executable, seen);
-    if (mistake.empty()) mistake = learn_from_lines(system.executable, facts, &traits, &tried);
+    if (mistake.empty()) mistake = learn_from_lines(system.executable, seen, &traits, &tried);
     tried.set_error(mistake);
     for (const std::string& warning : seen.clients.warnings) tried.add_warnings(warning);
     for (const auto field : ExecutableTraits::kFields) tried.add_traits(traits.*field);
+    const ServerTimes times =
+        times_of(seen.clients.first_answer, seen.failover, traits.takes_election_timeout);
+    tried.set_start_nanos(times.start.nanos);
+    tried.set_failover_nanos(times.failover.nanos);
     tried.set_files_digest(facts.inputs.files);
     tried.set_processor_digest(facts.inputs.processor);
     return tried;
@@ -184,9 +210,9 @@ Error error_of_early_end(const ProcessEnd& end, bool is_maelstrom) {
     const Finding finding = finding_of(end);
     const std::string what = finding.message.substr(0, finding.message.find("; its output:\n"));
     const std::string output = end.output.substr(0, end.output.rfind("broken rule: "));
-    std::string words = with_output(
-        "--exec: a trial run without faults has ended: " + std::string(lines_of(what).back()),
-        without_reasons_of_adapter(output));
+    std::string words =
+        with_output("--exec: a trial run has ended: " + std::string(lines_of(what).back()),
+                    without_reasons_of_adapter(output));
     if (words.ends_with('\n')) words.pop_back();
     if (is_maelstrom || !tells_of_missing_file(words)) return Error{words};
     return Error{
@@ -219,7 +245,7 @@ Result<SystemSetup> try_in_worker(TrialDate date, Duration timeout, bool has_rou
             system.left_out.push_back(
                 {RequirementKind::OfCheck, "trial",
                  "a server has crashed in the trial run, which reads, writes and swaps, also with "
-                 "missing keys: " +
+                 "missing keys, and interrupts each server: " +
                      first_line_of(finding_of(*end).message)});
             return system;
         }
@@ -234,6 +260,9 @@ Result<SystemSetup> try_in_worker(TrialDate date, Duration timeout, bool has_rou
     for (const auto field : ExecutableTraits::kFields) traits.*field = tried.traits(place++);
     system.traits = traits;
     system.inputs = {tried.files_digest(), tried.processor_digest()};
+    system.times = {Duration{tried.start_nanos()}, Duration{tried.failover_nanos()}};
+    if (!tried.lost_log().empty())
+        system.left_out.push_back({RequirementKind::OfCheck, "log", tried.lost_log(), true});
     return system;
 }
 
@@ -278,6 +307,9 @@ Result<SystemSetup> load_executable(const Executable& executable, const std::str
     }
     system.value().traits = before.upgraded_to(after);
     system.value().left_out.append_range(upgraded.value().left_out);
+    ServerTimes& times = system.value().times;
+    times = {std::max(times.start, upgraded.value().times.start),
+             std::max(times.failover, upgraded.value().times.failover)};
     system.value().inputs.files += upgraded.value().inputs.files;
     return system;
 }

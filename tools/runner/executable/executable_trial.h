@@ -1,5 +1,5 @@
-// A short run of an executable without faults, before the first seed. It finds out what the servers
-// show and can do, and whether the user's command and client fit them at all.
+// A short run of an executable before the first seed, with faults only at its end. It finds out
+// what the servers show and can do, and whether the user's command and client fit them at all.
 #pragma once
 
 #include "core/base/result.h"

@@ -1,20 +1,7 @@
 #!/usr/bin/env bash
 # usage: executable_test.sh PART WAVETANK. Tests --exec with the example in C.
-set -euo pipefail
-part=$1 program=$(realpath "$2")
-examples=$(cd "$(dirname "$0")/.." && pwd)
-# shellcheck source=tools/wavetank/test/expect.sh
-source "$examples/../../../tools/wavetank/test/expect.sh"
-folder=$(mktemp -d)
-trap 'rm -rf "$folder"' EXIT
-mkdir "$folder/project"
-cd "$folder/project"
-echo 'story: "Nothing goes wrong." duration: "1s"' >calm.textproto
-cp "$examples/power_cuts.textproto" .
-words='{id} {peers} {dir} {heartbeat_ms} {election_ms}'
-
-# server NAME [SED SCRIPT]: builds a changed example.
-server() { sed "${2:-}" "$examples/server.c" | cc -O1 -w -x c -o "$1" -; }
+# shellcheck source=scenarios/systems/executables/test/project.sh
+source "$(dirname "$0")/project.sh"
 
 part_example() {
     server good
