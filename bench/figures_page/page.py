@@ -13,6 +13,7 @@ TITLES = {
     "simulator": "Speed of the simulator",
     "release": "Speed of the search",
     "upstream": "Bugs of other Rafts caught",
+    "depth": "Deep bugs in servers that show little",
     "bugs": 'Planted bugs caught',
 }
 

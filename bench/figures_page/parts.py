@@ -14,7 +14,7 @@ import sys
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from . import noise, release, results, searches, sections
+from . import depth, noise, release, results, searches, sections
 from .sections import Section
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -196,13 +196,25 @@ def bugs(run: Run) -> Section:
         origin("bugs", run))
 
 
-def last_release(run: Run) -> Section:
+def last_version() -> tuple[str, str]:
+    """With its commit."""
     pinned = {file.parent.name: json.loads(file.read_text())
               for file in ROOT.glob("tools/releases/*/release.json")}
     version = max(pinned, key=lambda name: str(pinned[name]["date"]))
+    return version, pinned[version]["commit"]
+
+
+def deep_bugs(run: Run) -> Section:
     try:
-        measured = release.measure(version, pinned[version]["commit"], run.folder, run.quick,
-                                   run.rounds)
+        blocks = depth.measure(*last_version(), run.folder, run.quick)
+    except subprocess.CalledProcessError as error:
+        raise Failed(str(error)) from error
+    return sections.section([*blocks, origin("depth", run)], True)
+
+
+def last_release(run: Run) -> Section:
+    try:
+        measured = release.measure(*last_version(), run.folder, run.quick, run.rounds)
     except (searches.WrongVerdict, subprocess.CalledProcessError) as error:
         raise Failed(str(error)) from error
     return sections.section([measured.text, origin("release", run)], measured.complete)
@@ -223,6 +235,7 @@ PARTS = {
     "release": Part(last_release,
                     packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "upstream": Part(upstream, packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
+    "depth": Part(deep_bugs, packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "bugs": Part(bugs, packages=["tools/packages_for_tests"]),
 }
 

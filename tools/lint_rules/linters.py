@@ -16,8 +16,9 @@ TSC = NODE_TOOLS / "node_modules/typescript-checker/bin/tsc"
 # As scenarios/systems/go/build.sh finds packages, and with all optional parts of its library.
 GO_PATH = "{root}/scenarios/systems/go:/usr/share/gocode"
 GO_TAGS = "-tags=bolt,entry,order,wavetank"
-# Files that are built only with the tag `operation`, which replaces a part of the kit.
-GO_STORE = re.compile(r"/etcd_server/|/go/store_test/|/export_operation\.go$")
+# Files that are built only with a further tag, which replaces other files of their package.
+GO_VARIANTS = {"operation": r"/etcd_server/|/go/store_test/|/export_operation\.go$",
+               "hashicorp": r"depth/servers/hashicorp", "etcd": r"depth/servers/(etcd|main)"}
 DEBIAN_CRATES = ("--offline", '--config=source.crates-io.replace-with="debian"',
                  '--config=source.debian.directory="/usr/share/cargo/registry"')
 
@@ -105,7 +106,8 @@ def go_vet(runner: Runner, sources: list[Source]) -> Iterator[Finding]:
     environment = {"GO111MODULE": "off", "GOPATH": GO_PATH.format(root=runner.root)}
     groups: dict[tuple[str, str], list[str]] = {}
     for source in sources:
-        tags = GO_TAGS + (",operation" if GO_STORE.search(source.path) else "")
+        tags = GO_TAGS + "".join(f",{tag}" for tag, paths in GO_VARIANTS.items()
+                                 if re.search(paths, source.path))
         groups.setdefault((posixpath.dirname(source.path), tags), []).append(source.path)
     for (folder, tags), paths in sorted(groups.items()):
         listed = runner.run(tool, "list", tags, "-f",
