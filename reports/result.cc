@@ -238,9 +238,9 @@ std::string facts_of_many(const Session& session, std::size_t width) {
                            width);
 }
 
-// Zero is left out, because it also stands for what the servers do not show.
-std::string reach_of_swarm(const Session& session, std::size_t width) {
-    if (!session.selection.contains("--swarm")) return "";
+// For the swarm, and for rounds. Zero is left out, because it also stands for what the servers do
+// not show.
+std::string what_was_reached(const Session& session, std::size_t width) {
     static constexpr struct {
         uint64_t RunRecord::*count;
         const char *one, *many;
@@ -253,6 +253,7 @@ std::string reach_of_swarm(const Session& session, std::size_t width) {
     for_each_run(session, [&](const RunEntry& run) {
         for (std::size_t i = 0; i < sums.size(); ++i) sums[i] += run.record.*kParts[i].count;
     });
+    if (!session.selection.contains("--swarm") && sums[1] == 0) return "";
     std::vector<std::string> words;
     for (std::size_t i = 0; i < sums.size(); ++i) {
         if (i == 0 || sums[i] > 0) words.push_back(counted(sums[i], kParts[i].one, kParts[i].many));
@@ -298,7 +299,7 @@ std::string passed_text(const Session& session, const ResultStyle& style, std::s
                               digest_text(single ? first.record.digest : digest_of(session)));
     }
     const std::string meaning =
-        paragraph(style.meaning, width) + (single ? "" : reach_of_swarm(session, width));
+        paragraph(style.meaning, width) + (single ? "" : what_was_reached(session, width));
     const std::string out =
         meaning + story + steps +
         (single ? facts_of_run(first.record, width) : facts_of_many(session, width)) + checks;

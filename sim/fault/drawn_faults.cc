@@ -61,6 +61,7 @@ void DrawnFaults::write_down(const Action& action) {
     if (!keeps_steps_) return;
     for (const Target* target : targets_of(action)) CHECK(target->kind == TargetKind::Servers);
     Step step{.at = world_.now() - Instant{} + nanoseconds(is_in_event_ ? 1 : 0), .action = action};
+    step.may_be_idle = std::holds_alternative<Invoke>(action);  // so no fault waits for it
     auto* crash = std::get_if<Crash>(&*step.action);
     if (crash != nullptr && is_in_event_) crash->moment = CrashMoment::Now;
     steps_.push_back(std::move(step));

@@ -51,7 +51,10 @@ Nemesis::~Nemesis() = default;
 
 void Nemesis::start_rounds(RoundsContext context) {
     rounds_ = std::make_unique<MajorityRounds>(world_, agenda_, faults_, std::move(context));
-    rounds_->start(setup_.majority_rounds, entry_of_rounds());
+    Requirements::Entry& entry = world_.requirements().enter(
+        {RequirementKind::OfFault, std::size(kNemesisFaults) + 2}, "nemesis",
+        [] { return std::string("in majority_rounds, no bare majority has answered a write"); });
+    rounds_->start(setup_.majority_rounds, entry);
 }
 
 void Nemesis::start() {

@@ -44,7 +44,6 @@ class Nemesis {
     Requirements::Entry& entry_of(uint64_t number, const char* name);
     auto& entry_of_writes() { return entry_of(std::size(kNemesisFaults), "crash_at_writes"); }
     auto& entry_of_ambush() { return entry_of(std::size(kNemesisFaults) + 1, "ambush"); }
-    auto& entry_of_rounds() { return entry_of(std::size(kNemesisFaults) + 2, "majority_rounds"); }
     // Counts a fault. Its effect is that of the ongoing faults after the one with the number
     // `last_before`. If there are none, it has had its effect at once.
     void count(Requirements::Entry& entry, uint64_t last_before = UINT64_MAX);

@@ -150,10 +150,12 @@ void Simulation::Impl::begin_rounds() {
          .start = setup_.system.times.start,
          .stuck_after = stuck_time(setup_),
          .no_service_owed = why_majority_owes_no_service(setup_),
+         .knows_voters = !setup_.system.is_executable(),
          .on_stuck =
              [this](std::string what) {
                  fail_liveness({std::move(what), {}, kServiceRule});
              },
+         .on_doubt = [this](const std::string& what) { cut_short(what); },
          .on_end = [this] { begin_duration(); }});
 }
 

@@ -421,7 +421,8 @@ RunRecord Simulation::Impl::finish() {
         record.majorities_served = nemesis_->rounds()->served();
     if (!can_.uses_our_machine) record.keys_read_back = clients_.keys_read_back();
     record_unmet(&record);
-    if (hosted_ && !setup_.has_requirements() && faults_are_over_ && answered_ == 0)
+    const bool is_drawn = setup_.lines.empty();  // `shrink` may have removed nearly all requests
+    if (hosted_ && is_drawn && faults_are_over_ && answered_ == 0)
         record.unmet.push_back({RequirementKind::OfCheck, kKeyOfNoAnswer, ""});
     for (const SometimesMark* mark : sometimes_marks()) {
         if (mark->reached.load()) record.sometimes_reached.emplace_back(mark->name);

@@ -145,7 +145,7 @@ const char* StepEffects::words_without(Sign sign) {
         case Sign::Elections:
             return "none of these servers began an election; to depose a leader, write transfer";
         case Sign::Commands:
-            return "no write was answered, and no leader has shown one in its log";
+            return "no operation was answered, and no leader has shown one in its log";
         case Sign::Changes:
             return "no leader has shown that it began this change";
         case Sign::Transfers:

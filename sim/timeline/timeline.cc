@@ -410,7 +410,8 @@ void Timeline::leave_out_the_rest() {
 }
 
 bool Timeline::finished() const {
-    return position_ >= steps_.size() && !busy_ && (independent_left_ == 0 || is_cut_short_) &&
+    return position_ >= steps_.size() && !busy_ &&
+           (independent_left_ + single_requests_ == 0 || is_cut_short_) &&
            std::ranges::none_of(watches_, [&](const Watch& watch) {
                return watch.always.lasts ||
                       causes_.may_still_break(watch.span.question, previous_done_);
@@ -533,10 +534,10 @@ void Timeline::carry_out(const Invoke& invoke, const Step& step) {
         parts_.effects.on_invoke(command.body);
         Client::Extra operation{command, first, invoke.stick, parts_.effects.entry()};
         operation.once = invoke.once;
-        // A server that must not answer is often what such a request tests.
-        if (invoke.once && operation.entry != nullptr && first &&
-            parts_.world.node(targets.front()).running())
-            operation.entry->meet();
+        if (invoke.once && !step.may_be_idle) {
+            ++single_requests_;
+            operation.on_end = [this](const Client::Attempt&) { --single_requests_; };
+        }
         if (!invoke.concurrent) {
             parts_.clients.invoke_in_turn(operation);
         } else if (!parts_.clients.invoke_now(operation)) {

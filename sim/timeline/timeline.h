@@ -160,6 +160,7 @@ class Timeline {
     bool awaited_voters_ = false;
     std::size_t position_ = 0;
     std::size_t independent_left_ = 0;
+    std::size_t single_requests_ = 0;  // that are open; the faults last until they have ended
     bool waiting_ = false;
     bool busy_ = false;                    // with a step that takes time
     Instant reminder_ = Instant::never();  // the earliest reminder that is scheduled

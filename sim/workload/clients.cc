@@ -34,6 +34,13 @@ ClientSession::Options session_options(const World& world, const WorkloadSetup& 
     return options;
 }
 
+bool reaches(const World& world, uint32_t client, ServerId server) {
+    const Network::Direction link{world.endpoint_of_client(client), server.value() - 1};
+    const Node& node = world.node(link.to);
+    return node.running() && !node.paused() && !world.network().is_cut(link) &&
+           !world.network().is_clogged(link);
+}
+
 std::string query_of(const std::string& key) {
     return call_of({.function = KvFunction::Get, .key = key}).body;
 }
@@ -334,11 +341,13 @@ void Client::carry_out(const Extra& operation, bool counted) {
     awaits_late_answer_ = !operation.may_give_up && !operation.once &&
                           !owner_.world_.node(0).capabilities().uses_our_machine;
     if (operation.keeps_alive && counted) --owner_.counts_.open;
+    // A server that must not answer is often what a single request tests.
+    const bool arrives = operation.once && reaches(owner_.world_, position_, session_.preferred());
     attempt_.answered = operation.keeps_alive
                             ? probe_keep_alive()
                             : carry_out(operation.command, counted, now(), nullptr);
     session_.ask_once(asks_once_ = false);
-    if (attempt_.answered && operation.entry != nullptr) operation.entry->meet();
+    if ((attempt_.answered || arrives) && operation.entry != nullptr) operation.entry->meet();
     if (operation.on_end) operation.on_end(attempt_);
 }
 
@@ -380,8 +389,12 @@ std::optional<std::string> Client::talk(const Call& call) {
 
 bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements::Entry* entry) {
     const Instant began = now();
-    owner_.outages_.on_begin(began);
-    if (!call.read_only()) owner_.write_outages_.on_begin(began);
+    const auto begin_waiting = [&] {
+        owner_.outages_.on_begin(now());
+        if (!call.read_only()) owner_.write_outages_.on_begin(now());
+    };
+    // One server's refusal or silence is no outage, but its answer ends one.
+    if (!asks_once_) begin_waiting();
     if (owner_.timer_ != nullptr) owner_.timer_->on_begin(position_, call.read_only(), due);
     open_ = true;
     if (!counted) ++owner_.counts_.open;
@@ -417,8 +430,12 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements
     }
     if (ok && owner_.counts_.ok == 1) owner_.counts_.first_search = {began, asked_at_};
     if (ok) owner_.count_answer(began, answered_in_, entry);
-    owner_.outages_.on_end(ok, now(), owner_.world_.counts().events);
-    if (!call.read_only()) owner_.write_outages_.on_end(ok, now(), owner_.world_.counts().events);
+    if (asks_once_ && ok) begin_waiting();
+    if (!asks_once_ || ok) {
+        const uint64_t event = owner_.world_.counts().events;
+        owner_.outages_.on_end(ok, now(), event);
+        if (!call.read_only()) owner_.write_outages_.on_end(ok, now(), event);
+    }
     if (owner_.timer_ != nullptr) owner_.timer_->on_end(position_, ok);
     if (owner_.observer_ != nullptr) {
         const CommandName name = session_.name();
@@ -431,21 +448,24 @@ bool Client::carry_out(const Call& call, bool counted, Instant due, Requirements
         if (had_no_effect_ && !call.read_only() && !has_twin)
             owner_.observer_->on_no_effect(operations[place]);
     }
-    if (ok && (kind_.is_probe || asks_once_)) attempt_.reply = *reply;
+    if (ok) follow_answer(call, *reply);
+    return ok;
+}
+
+void Client::follow_answer(const Call& call, const std::string& reply) {
+    if (kind_.is_probe || asks_once_) attempt_.reply = reply;
     // It may be the value of a write that nobody has answered.
-    const bool has_seen_value =
-        ok && asks_once_ && call.read_only() && decode_kv_result(*reply).value_or(KvResult()).ok;
-    if (ok && kind_.is_probe) {
+    const bool has_seen_value = asks_once_ && decode_kv_result(reply).value_or(KvResult()).ok;
+    if (kind_.is_probe) {
         owner_.probe_answered_ = true;
         owner_.unread_.erase(call.body);
-    } else if (ok && call.kind == Call::Kind::Watch) {
-        wait_for_change(call.body, *reply);
-    } else if (((ok && !call.read_only()) || has_seen_value) &&
+    } else if (call.kind == Call::Kind::Watch) {
+        wait_for_change(call.body, reply);
+    } else if ((!call.read_only() || has_seen_value) &&
                !owner_.world_.node(0).capabilities().uses_our_machine) {
         // Nothing but a read shows that a whole store has lost this write.
         owner_.read_later(decode_kv_command(call.body).value().key);
     }
-    return ok;
 }
 
 // Waiting is no fault of the cluster, so only the history records it.

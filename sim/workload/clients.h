@@ -146,6 +146,7 @@ class Client final : public ClientTransport, private PatientLane::Host {
     void carry_out(const Extra& operation, bool counted);
     // Returns true if it was answered.
     bool carry_out(const Call& call, bool counted, Instant due, Requirements::Entry* entry);
+    void follow_answer(const Call& call, const std::string& reply);
     bool probe_keep_alive();
     // When its next drawn operation is due.
     Instant next_due();

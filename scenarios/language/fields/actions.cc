@@ -227,7 +227,9 @@ inline void check_fields(const Block& block, Always* always) {
 
 inline void check_fields(const Block& block, Invoke* invoke) {
     if (invoke->read && (!invoke->key || invoke->value || invoke->expected)) {
-        block.error("read", "a read needs key, and has neither value nor expected");
+        block.error("read",
+                    "a read has only a key; value and expected are for writes, and no step checks "
+                    "what a read returns");
     } else if (!invoke->read && invoke->key.has_value() != invoke->value.has_value()) {
         block.error(invoke->key ? "key" : "value", "a put needs key and value; give both, or none");
     } else if (invoke->expected && !invoke->key) {

@@ -75,13 +75,13 @@ TEST(MajorityRounds, AMajorityThatServesNobodyFailsIfServiceIsOwed) {
     const RunRecord record = run("");
     ASSERT_EQ(record.verdict(), Verdict::Fail);
     EXPECT_EQ(record.findings[0].oracle, kServiceRule);
-    EXPECT_THAT(record.findings[0].message, HasSubstr("servers 2 and 3 work and reach each other"));
+    EXPECT_THAT(record.findings[0].message, HasSubstr("servers 2 and 3 run and are connected"));
     EXPECT_EQ(outcome_of(run("network { loss: '1%' }")), "pass");
 }
 
 TEST(MajorityRounds, TheyAreRequired) {
     const RunRecord record = run_simulation(setup_of_text(kRounds + "step { stop_nemesis {} }"), 1);
-    EXPECT_THAT(unmet_in(record, true), Contains(HasSubstr("of the kind majority_rounds")));
+    EXPECT_THAT(unmet_in(record, true), Contains(HasSubstr("no bare majority has answered")));
 }
 
 TEST(Invoke, OnceAsksNoOtherServer) {
@@ -99,6 +99,23 @@ TEST(Invoke, OnceAsksNoOtherServer) {
     const uint64_t both = answers("value: 'new' target { servers: 2 }");
     EXPECT_EQ(answers("value: 'new' target { servers: 1 } once: true"), both);
     EXPECT_EQ(answers("value: 'new' target { servers: 2 } once: true"), both - 1);
+}
+
+TEST(Invoke, OnceMustArriveAndIsNoOutage) {
+    const auto run = [](const std::string& fault) {
+        return run_simulation(
+            setup_of_text("clients { count: 0 } " + std::string(kFirstServerLeads) + R"(
+            step { invoke {} } step { always { holds { outage_max: "100ms" } } }
+            step { after: "50ms" partition { shape: ISOLATE target { servers: 1 } )" +
+                          fault + R"( } }
+            step { invoke { key: "k" read: true once: true target { servers: 2 } } }
+            step { after: "1s" invoke { key: "k" read: true once: true target { servers: 1 } } })"),
+            1);
+    };
+    const auto is_idle = Contains(HasSubstr("no operation was answered"));
+    EXPECT_EQ(outcome_of(run("")), "pass");
+    EXPECT_THAT(unmet_in(run("")), testing::Not(is_idle));
+    EXPECT_THAT(unmet_in(run("cut_clients: true")), is_idle);
 }
 
 TEST(Invoke, ItReadsAndSwaps) {

@@ -73,7 +73,7 @@ TEST(Notes, NameWhatNoSeedHasTested) {
         {kBusy + "campaign { @2 }; after: '1s' transfer { to { servers: 2 } }",
          "began an election"},
         {"liveness { owed: false }" + kBusy + "crash { @* }; invoke {}; after: '1s' wait {}",
-         "no write was answered"},
+         "no operation was answered"},
         {kBusy +
              "change_members { remove { servers: 3 } }; change_members { remove { servers: 2 } }",
          "not finished"},

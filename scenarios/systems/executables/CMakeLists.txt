@@ -14,7 +14,7 @@ foreach(part example bugs losses values saved mistakes starts features patterns 
     add_test(NAME executable_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/executable_test.sh ${part} $<TARGET_FILE:wavetank>)
 endforeach()
-foreach(part rounds times entries connections)
+foreach(part rounds times entries steps)
     add_test(NAME executable_depth_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/depth_test.sh ${part} $<TARGET_FILE:wavetank>)
 endforeach()

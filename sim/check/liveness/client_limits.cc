@@ -252,8 +252,9 @@ ClientRules::Setup client_rules_of(const Setup& setup) {
 // A store gets each write only once. If it drops one, only the next operation can be answered.
 Duration probe_timeout(const Setup& setup) {
     const Duration usual = WorkloadSetup().operation_timeout;
-    const Duration enough = usual_round_trip(setup).command() * 4;
-    return setup.system.can().uses_our_machine ? std::max(enough, usual) : std::min(enough, usual);
+    return setup.system.can().uses_our_machine
+               ? std::max(usual_round_trip(setup).command() * 4, usual)
+               : std::min(slowest_round_trip(setup).command() * 4, usual);
 }
 
 // A command has up to two values, and a link may have to carry it twice.

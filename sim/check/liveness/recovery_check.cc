@@ -18,6 +18,9 @@ constexpr std::string_view kEndedByLoop =
 constexpr std::string_view kHidesCatchingUp =
     "the members seem to have caught up, but one still marks its state as half changed. In Go, "
     "copy the state and the log in the method Watch (docs/go.md). By the last whole states, ";
+constexpr std::string_view kHidesLeader =
+    "a write is answered, but no line shows a leader; does the server flush each line? By its "
+    "lines, there is ";
 
 void RecoveryCheck::begin() {
     began_ = world_.now();
@@ -120,6 +123,8 @@ RecoveryCheck::Stall RecoveryCheck::failure() const {
         phase_ == Phase::CatchUp || phase_ == Phase::Resend || phase_ == Phase::Rest;
     if (awaits_members && can_.shows_state && clients_.quiet() && questions_.hides_catching_up()) {
         found.doubt = kHidesCatchingUp;
+    } else if (phase_ == Phase::Leader && clients_.probe_answered()) {
+        found.doubt = kHidesLeader;
     } else if (!is_hard_ && !is_known(stall()) &&
                may_hide_transfer(setup_, world_, clients_.history())) {
         found.doubt = kStillSlow;
@@ -152,6 +157,10 @@ bool RecoveryCheck::phase_done() {
         case Phase::Majority:
             return majority_phase_done();
         case Phase::Leader:
+            // An executable may have a leader whose lines are still in a buffer.
+            if (setup_.system.is_executable() && world_.now() > entered_ + phase_time_ / 2 &&
+                !clients_.probe_answered())
+                clients_.start_probe();
             return !can_.shows_state || current_leader(world_).has_value();
         case Phase::Commit:
             if (!clients_.probe_answered()) clients_.start_probe();

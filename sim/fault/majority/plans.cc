@@ -75,7 +75,6 @@ void MajorityRounds::next_round() {
         contest = Contest::First;
     }
     --rounds_left_;
-    entry_->meet();
     if (old.contest == Contest::Campaigns) rivals_ = old.synced;
     pivot_ = draw_pivot(old);
     Round next = draw_round(draw_group(old, pivot_), contest);

@@ -187,6 +187,7 @@ void MajorityRounds::on_answer(const RoundRequests::Answer& answer) {
         if (answer.round == number_ && !std::exchange(round_.has_served, true)) {
             have_served_.insert(round_.group);
             served_ += round_.group.size() == all_.size() / 2 + 1 ? 1U : 0U;
+            if (served_ > 0) entry_->meet();
         }
         if (round_.end != End::Answer) round_.left = 1;
         round_.end = End::Answer;

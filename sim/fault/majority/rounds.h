@@ -33,8 +33,10 @@ struct RoundsContext {
     Duration start;       // of a slow server; otherwise zero
     Duration stuck_after;
     const char* no_service_owed;  // why; null if it is owed
+    bool knows_voters;            // otherwise the servers may have chosen them themselves
     std::function<void(std::string)> on_stuck;
-    std::function<void()> on_end;  // all faults of the rounds have ended
+    std::function<void(std::string)> on_doubt;  // a round is stuck, but perhaps rightly
+    std::function<void()> on_end;               // all faults of the rounds have ended
 };
 
 class MajorityRounds final : private ServerWatcher {
@@ -44,7 +46,7 @@ class MajorityRounds final : private ServerWatcher {
     ~MajorityRounds() override { world_.set_watcher(nullptr); }
 
     // All servers are connected before the first round, after the last one, and sometimes between.
-    // `entry` is met by the first round, and must outlive this object.
+    // `entry` is met when a bare majority serves, and must outlive this object.
     void start(uint32_t rounds, Requirements::Entry& entry);
     // Has no effect if they have ended.
     void end();

@@ -2,8 +2,9 @@
 // connected, and the other servers are wholly cut off. That is all that the Raft paper asks for
 // (section 2), so it must answer a write before it counts as stuck.
 //
-// The servers may not show who votes. So a majority owes this only if it has served before. Two of
-// three servers always owe it, but first all get the time to join the cluster.
+// An executable does not show who votes. So if a majority has never served, all servers first get
+// the time to join the cluster. If it is still stuck, that is a failure only for two of three
+// servers, because a larger cluster may keep some as spare ones.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,9 +24,8 @@ constexpr std::size_t kBlocksMax = 100;
 }  // namespace
 
 void MajorityRounds::on_time_out() {
-    const bool is_owed = have_served_.contains(round_.group) || all_.size() <= 3;
     if (round_.has_served || round_.group.empty() || round_.contest == Contest::First ||
-        (round_.group != all_ && (!is_owed || context_.no_service_owed != nullptr)))
+        (round_.group != all_ && context_.no_service_owed != nullptr))
         return next_round();
     judge(round_.group);
 }
@@ -101,9 +101,18 @@ void MajorityRounds::on_stuck(const std::string& symptom) {
         return later(context_.stuck_after, [this, group] { judge(group); });
     }
     is_active_ = false;
-    context_.on_stuck(fmt::format("{} work and reach each other{}, but answer no write {}",
-                                  server_words({group.begin(), group.end()}),
-                                  group == all_ ? "" : ", and are a majority", symptom));
+    std::string what = fmt::format("{} run and are connected{}, but answer no write {}",
+                                   server_words({group.begin(), group.end()}),
+                                   group == all_ ? "" : ", and are a majority", symptom);
+    for (const uint32_t at : group) {
+        const Node& node = world_.node(at);
+        if (node.capabilities().shows_life && group.size() > 1 && !node.last_message())
+            what += fmt::format("; server {} has sent nothing since its start", at + 1);
+    }
+    if (context_.knows_voters || have_served_.contains(group) || all_.size() <= 3)
+        return context_.on_stuck(std::move(what));
+    context_.on_doubt(what +
+                      "; that is a bug if all servers vote, which an executable does not show");
 }
 
 }  // namespace wavetank

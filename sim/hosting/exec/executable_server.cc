@@ -135,7 +135,8 @@ wt_state ExecutableServer::state() const {
 
 wt_entry ExecutableServer::entry(uint64_t index) const {
     const PrintedLog::Entry& entry = status_.log().at(index);
-    return {.term = entry.term, .data = wt_of(entry.data.data(), entry.data.size())};
+    return {.term = entry.term,
+            .data = wt_of(entry.data.data(), run_.compares_data ? entry.data.size() : 0)};
 }
 
 OutputFacts ExecutableServer::output_facts() const {

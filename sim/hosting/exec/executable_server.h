@@ -28,6 +28,7 @@ struct ExecutableRun {
     ExecutablePlan plan;
     ExecutableTraits traits;
     ExecutableFacts* wanted_facts;  // may be null
+    bool compares_data;             // of entries; two versions may print it differently
     ExecutableFacts own_facts = {};
     ExecutableFacts& facts = wanted_facts != nullptr ? *wanted_facts : own_facts;
     RealFiles files{plan.readable, facts.on_opened};

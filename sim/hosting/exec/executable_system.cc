@@ -80,7 +80,8 @@ class ExecutableSystem final : public HostedSystem {
 };
 
 ExecutableSystem::ExecutableSystem(const Source& source)
-    : run_(new ExecutableRun{checked_plan(source.executable), source.traits.value(), source.facts}),
+    : run_(new ExecutableRun{checked_plan(source.executable), source.traits.value(), source.facts,
+                             source.upgrade.empty()}),
       facts_(source.facts) {
     for (const std::string& text : source.executable.status)
         about_patterns_.push_back(fmt::format("the lines of --status '{}'", text));

@@ -93,7 +93,7 @@ std::optional<Error> PrintedStatus::on_report(std::string_view fields) {
     if (!is_right || !role || *numbers["vote"] > servers_) {
         return Error{fmt::format(
             "prints the report line 'wavetank: {}', which is not like 'wavetank: term=7 "
-            "role=leader vote=2 commit=41'",
+            "role=leader vote=2 commit=41'; vote=0 means none",
             fields)};
     }
     const uint64_t index = std::min(*numbers["commit"], *numbers["applied"]);

@@ -21,7 +21,10 @@ part_rounds() {
         liveness { stuck_after: "10s" }' >rounds.textproto
     ends 0 run rounds.textproto --seed 1 --exec "./good $words"
     ends 1 run rounds.textproto --seed 1 --exec "./needy $words"
-    says 'service at .*servers 2 and 3 work'
+    says 'service at .*servers 2 and 3 run'
+    # Two of five servers may be spare ones.
+    ends 2 run rounds.textproto --seeds 1..3 -j 1 --set servers=5 --exec "./needy $words"
+    says 'answer no write'
 }
 
 part_times() {
@@ -51,10 +54,30 @@ part_entries() {
     server skipping 's/\[++printed_index\]/[printed_index = last_index]/'
     ends 64 run calm.textproto --exec "./skipping $words"
     says 'has shown no entry'
+    server terse 's/ data=%.50s//'
+    ends 0 run power_cuts.textproto --exec "./good $words" --upgrade "./terse $words"
+    # Its last lines stay in a buffer.
+    server buffering 's/^    put_entry(0, 0, "");/& if (lseek(log_file, 0, SEEK_END) > 0) setvbuf(stderr, malloc(1 << 20), _IOFBF, 1 << 20);/'
+    echo 'story: "All restart." duration: "0s" step { at: "1s" crash { target { all: true } restart_after: "10ms" } }' >restart.textproto
+    ends 2 run restart.textproto --exec "./buffering $words"
+    says flush
 }
 
-part_connections() {
+part_steps() {
     server good
+    server stale 's/^    append(last_index + 1, current_term, command);/if (*command == 71 \&\& entries[commit_index].term == current_term) { struct entry read = {.command = (char*)command, .link = link, .serial = links[link].serial}; apply(\&read); return; } &/
+        s/^static struct pair\* pairs;/& static void apply(const struct entry*);/'
+    echo 'story: "The last step reads at a deposed leader." clients { count: 0 } duration: "0s"
+        step { at: "1s" invoke { key: "k" value: "1" } }
+        step { after: "200ms" partition { shape: ISOLATE target { leader: true name: "old" } } }
+        step { after: "2s" invoke { key: "k" value: "2" target { random: 1 except: "old" } } }
+        step { after: "1s" invoke { key: "k" read: true once: true target { named: "old" } } }' >deposed.textproto
+    ends 0 run deposed.textproto --exec "./good $words"
+    ends 1 run deposed.textproto --exec "./stale $words"
+    echo 'story: "The leader writes more slowly than clients wait." duration: "1s" servers: 1
+        clients { count: 0 operation_timeout: "20ms" request_timeout: "20ms" }
+        server_disk { server: 1 quality { write { constant: "30ms" } } }' >slow.textproto
+    ends 0 run slow.textproto --exec "./good $words"
     echo 'story: "The links to server 1 fail." duration: "0s" step { when { operations_ok: 5 }
         set_quality { from { all: true } to { servers: 1 } quality { cut_connections: "100%" } } }
         step { after: "300ms" mark {} }
