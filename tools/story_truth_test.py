@@ -187,7 +187,7 @@ class StoriesAreTrue(unittest.TestCase):
 
     def test_a_write_in_no_file_is_not_known(self):
         for story in self.check_stories(
-            ["cuts.textproto", *self.executable(STORES_NO_COMMAND)], 10, stories_max=1
+            ["cuts.textproto", *self.executable(STORES_NO_COMMAND, NO_REPORT)], 10, stories_max=1
         ):
             self.assertIn("not known", [who for who, _, _ in story.rows])
             self.assertNotRegex(str(story.rows), "that write")

@@ -46,13 +46,17 @@ Node::MakeServer servers_of(const Setup& setup, const HostedSystem* hosted, Real
 
 uint32_t extra_clients_for(const Setup& setup) {
     constexpr uint64_t kOfRounds = 200;
-    uint64_t extra = setup.nemesis && setup.nemesis->majority_rounds > 0 ? kOfRounds : 0;
+    bool has_rounds = setup.nemesis && setup.nemesis->majority_rounds > 0;
+    uint64_t extra = 0;
     for (const Step& step : setup.timeline) {
-        if (!step.action) continue;
-        if (const auto* invoke = std::get_if<Invoke>(&*step.action)) {
-            extra += invoke->concurrent ? invoke->count : 1;
-        }
+        const auto* invoke = step.action ? std::get_if<Invoke>(&*step.action) : nullptr;
+        if (invoke == nullptr) continue;
+        // Their requests as steps get as many clients, so that the recovery begins in the same way.
+        const bool is_of_rounds = invoke->once && step.may_be_idle && invoke->count == 1;
+        has_rounds |= is_of_rounds;
+        if (!is_of_rounds) extra += invoke->concurrent ? invoke->count : 1;
     }
+    extra += has_rounds ? kOfRounds : 0;
     return static_cast<uint32_t>(std::min<uint64_t>(extra, Invoke::kConcurrentMax));
 }
 

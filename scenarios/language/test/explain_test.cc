@@ -53,7 +53,7 @@ TEST(Explain, Steps) {
         {"set_quality { from { all: true } to { servers: 3 } quality { loss: \"5%\" } }",
          "Change the links from all servers to server 3 (quality { loss: \"5%\" })."},
         {"invoke { count: 3 concurrent: false }",
-         "Invoke extra puts (count: 3 concurrent: false)."},
+         "Invoke extra operations (count: 3 concurrent: false)."},
         {"crash { target { random: 2 may_be_nobody: true } }",
          "Crash 2 random servers, if possible."},
         {"slow_disk { target { servers: 3 may_be_nobody: true } write { constant: \"1s\" } }",

@@ -15,13 +15,16 @@ using testing::IsEmpty;
 
 const std::string kRounds = "clients { count: 0 } nemesis { majority_rounds: 20 } ";
 
+// Until the recovery's first write. It later tries the size of values that steps have.
 std::vector<int64_t> times_of_operations(const Setup& setup, uint64_t seed,
-                                         const RunOptions& options = {}) {
+                                         const Duration& duration, const RunOptions& options = {}) {
     Simulation simulation(setup, seed, options);
     simulation.run_until(UINT64_MAX);
     std::vector<int64_t> times;
-    for (const Operation& operation : simulation.history().operations())
+    for (const Operation& operation : simulation.history().operations()) {
+        if (operation.invoked_at > Instant{} + duration) break;
         times.insert(times.end(), {operation.invoked_at.nanos, operation.completed_at.nanos});
+    }
     EXPECT_EQ(outcome_of(simulation.finish()), "pass");
     return times;
 }
@@ -46,14 +49,16 @@ TEST(MajorityRounds, TheirFaultsAndRequestsAsStepsGiveTheSameRun) {
         std::vector<Step> steps;
         Duration duration;
         const auto drawn =
-            times_of_operations(setup, seed, {.faults = &steps, .duration = &duration});
+            times_of_operations(setup, seed, duration, {.faults = &steps, .duration = &duration});
         EXPECT_GT(drawn.size(), 60U);
         setup.timeline = steps;
         setup.duration = duration;
         setup.nemesis.reset();
         const auto written = parse_scenario(print_scenario(setup), "printed");
         ASSERT_TRUE(written.ok()) << written.error().message;
-        EXPECT_EQ(times_of_operations(written.value(), seed), drawn) << seed;
+        EXPECT_THAT(times_of_operations(written.value(), seed, duration),
+                    testing::ContainerEq(drawn))
+            << seed;
     }
 }
 
@@ -70,7 +75,8 @@ class NeedsFirstServer final : public AnswerFilter {
 TEST(MajorityRounds, AMajorityThatServesNobodyFailsIfServiceIsOwed) {
     NeedsFirstServer filter;
     const auto run = [&](const std::string& more) {
-        return run_simulation(setup_of_text(kRounds + more), 1, {.answers = &filter});
+        return run_simulation(setup_of_text(kRounds + "conformance: false " + more), 1,
+                              {.answers = &filter});
     };
     const RunRecord record = run("");
     ASSERT_EQ(record.verdict(), Verdict::Fail);
@@ -127,10 +133,12 @@ TEST(Invoke, ItReadsAndSwaps) {
         step { after: "100ms" wait {} })"),
                           1);
     simulation.run_until(UINT64_MAX);
-    const auto& operations = simulation.history().operations();
-    EXPECT_FALSE(operations.at(1).result.ok);
-    EXPECT_TRUE(operations.at(2).result.ok);
-    EXPECT_EQ(operations.at(3).result.value, "c");
+    const auto result_of = [&](std::size_t place) {
+        return decode_kv_result(simulation.history().operations().at(place).result).value();
+    };
+    EXPECT_FALSE(result_of(1).ok);
+    EXPECT_TRUE(result_of(2).ok);
+    EXPECT_EQ(result_of(3).value, "c");
 }
 
 }  // namespace

@@ -138,6 +138,7 @@ network {
     queue_bytes_max: 9
     corrupt: "0.5%"
     hold: "2%"
+    cut_connections: "3%"
 }
 client_network { latency { normal { mean: "5ms" deviation: "1ms" cap: "9ms" } } }
 link { from: 1 to: 2 quality { loss: "0%" } }
@@ -283,7 +284,8 @@ step { expect { disks_refused: 2 since_mark: true } }
 step { expect { servers_replaced: 3 } }
 step { expect { need_operator: 0 } }
 step { invoke { count: 2 concurrent: false stick: true target { servers: [1] } } }
-step { invoke { key: "x" value: "" } }
+step { invoke { key: "x" value: "" expected: "y" } }
+step { invoke { key: "x" read: true once: true } }
 step { choose { target { down: true name: "a" } } }
 step { choose { target { named: "a" except: "a" name: "b" may_be_nobody: true } } }
 step { expect { server { target { named: "b" } is: CAUGHT_UP } } }
@@ -366,6 +368,7 @@ nemesis {
     fail_disk_call: 25
     old_messages: 26
     leader_returns: 27
+    majority_rounds: 28
     crash_at_writes: 5
     ambush: "25%"
     follow_up: "40%"
@@ -449,7 +452,7 @@ void collect_all(const Descriptor& type, std::set<std::string>* names) {
 // These blocks are not part of a `Setup`.
 constexpr const char* kOrigin = R"(origin { system: "a.so" upgrade: "b.so" directory: "/c"
     application: "d" real: true check_determinism: true swarm: true files_digest: "1" processor_digest: "2"
-    needs: "votes" })";
+    start_time: "2s" failover_time: "3s" needs: "votes" })";
 constexpr const char* kExecutable =
     R"( executable { command: "./e" client: "http:80" client_command: "./f"
     http: "ok=200" status: "{term}" read: "/g" })";

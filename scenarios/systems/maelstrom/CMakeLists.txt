@@ -29,10 +29,13 @@ set_tests_properties(maelstrom_messages_in_words PROPERTIES FAIL_REGULAR_EXPRESS
 maelstrom_test(wrong_type ./test/wrong.py run --swarm --seed 1)
 maelstrom_says(wrong_type "writes what is no message.*in_reply_to")
 
-# This node has its store in memory. A written crash erases it, and the swarm has none.
+# This node has its store in memory. A written crash erases it, and the swarm has none. It only
+# finds that the others cannot do without the first node.
 maelstrom_test(real_crash "./test/demanding.py plain" run test/crash.textproto)
 maelstrom_says(real_crash "linearizability at ")
 maelstrom_test(no_drawn_crash "./test/demanding.py plain" run --swarm --seeds 1..10 --jobs 1)
+maelstrom_says(no_drawn_crash "FAILED swarm[^\n]*: service: ")
+set_tests_properties(maelstrom_no_drawn_crash PROPERTIES FAIL_REGULAR_EXPRESSION "linearizability")
 
 # Correct nodes that rely on what Maelstrom does.
 function(maelstrom_case case scenario)

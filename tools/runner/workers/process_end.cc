@@ -5,6 +5,7 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <csignal>
 #include <cstring>
@@ -72,11 +73,14 @@ std::string_view line_of_reason(std::string_view output) {
     return line_of_assertion(panic.empty() ? output : panic);
 }
 
-// The report line of an executable says only what state it is in.
+// The report and entry lines of an executable say only what state it is in.
 std::string_view last_line_of(std::string_view output) {
     std::string_view line;
     for (const std::string_view each : lines_of(output)) {
-        if (!each.empty() && !each.starts_with("wavetank: term=")) line = each;
+        const bool is_state = std::ranges::any_of(
+            std::array{"wavetank: term=", "wavetank: entry=", "wavetank: snapshot="},
+            [&](const char* mark) { return each.starts_with(mark); });
+        if (!each.empty() && !is_state) line = each;
     }
     return line;
 }

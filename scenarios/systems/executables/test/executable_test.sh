@@ -62,7 +62,7 @@ part_bugs() {
 # No client of the scenario reads what is lost.
 part_losses() {
     server good
-    server blank 's/put_entry(first, second, rest + 1)/put_entry(first, second, "NOP -")/'
+    server blank 's/put_entry(first, second, rest + 1)/put_entry(first, second, "NOP -")/; s/printed_index < last_index/0/'
     echo 'story: "Nobody writes." clients { count: 0 } duration: "1s"' >idle.textproto
     ends 0 run idle.textproto --exec "./good $words" --upgrade "NEW=1 ./good $words"
     ends 1 run idle.textproto --exec "./good $words" --upgrade "./blank $words"

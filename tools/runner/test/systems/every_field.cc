@@ -34,10 +34,10 @@ const std::set<std::string> kForCommands = {
 // Only stored files have it.
 const std::string kWithoutEffect = "Options.interim_leader";
 
-// Other fields refer to these, so another value alone is a mistake.
+// Other fields refer to these or depend on them, so another value alone is a mistake.
 const std::set<std::string> kIdentifiers = {"Mark.name",         "Measure.name", "Region.name",
                                             "RoundTrip.between", "Target.name",  "Target.named",
-                                            "Initial.server"};
+                                            "Initial.server",    "Invoke.read"};
 
 std::string name_of(const FieldDescriptor* field) {
     return field->containing_type()->name() + "." + field->name();
