@@ -35,6 +35,7 @@ void draw_majority_rounds(Draws& draws, const SystemSetup& system, Setup* setup)
     workload.value_bytes = draws.one_of("rounds.value_bytes", kValueBytes);
     if (system.can().sockets && draws.happens("rounds.small_buffers", 12)) {
         setup->socket_buffer_bytes = 4096;
+        setup->network.latency = uniform(microseconds(300), microseconds(500));
         workload.value_bytes = 1000;
     }
     setup->nemesis = {.majority_rounds = 30};

@@ -195,7 +195,9 @@ const char* why_majority_owes_no_service(const Setup& setup) {
     if (!setup.liveness.owed || setup.beyond_limit) return "the scenario does not ask for it";
     if (!setup.timeline.empty()) return "steps may add other faults";
     if (setup.members || has_witnesses(setup)) return "not all servers are ordinary voters";
-    const bool is_narrow = carried_value_bytes(setup) < UINT32_MAX / 4;
+    // Small buffers carry only that much in each round trip, and repeated entries may clog them.
+    const bool is_narrow = carried_value_bytes(setup) < UINT32_MAX / 4 ||
+                           setup.socket_buffer_bytes < kSocketBufferBytes;
     if (chance_of_attempt(setup) < kCertain || !setup.message_faults.empty() || is_narrow)
         return "messages may be lost, or wait in queues";
     if (!every_server_can_win(setup) || !has_time_to_spare(setup) || !setup.clocks.empty() ||

@@ -13,7 +13,7 @@ namespace wavetank {
 // frequent.
 MajorityRounds::Mix MajorityRounds::draw_mix() {
     enum Theme : uint8_t { Any, Elections, Logs, Disks, Reads, Connections, Transfers };
-    // With small buffers, a snapshot takes several round trips.
+    // With small buffers, a snapshot takes several round trips. Many open writes would clog them.
     const uint64_t theme =
         context_.socket_buffer_bytes < kSocketBufferBytes
             ? uint64_t{Transfers}
@@ -29,7 +29,7 @@ MajorityRounds::Mix MajorityRounds::draw_mix() {
     return {.early_ends = share(Elections, 60, {10, 30, 60}),
             .first_chains = dice_.one_of({10, 60}),
             .long_rounds = dice_.one_of({0, 10, 30}),
-            .streams = dice_.one_of({0, 20, 60}),
+            .streams = theme == Transfers ? 0 : dice_.one_of({0, 20, 60}),
             .reads = share(Reads, 80, {30, 60}),
             .crashes = crashes ? share(Disks, 80, {20, 50}) : 0,
             .early_sends = crashes ? dice_.one_of({0, 30, 60}) : 0,
@@ -42,7 +42,7 @@ MajorityRounds::Mix MajorityRounds::draw_mix() {
             .overtakes = has_sockets ? share(Connections, 25, {0}) : 0,
             .stars = all_.size() > 3 ? dice_.one_of({0, 20, 60}) : 0,
             .visits = share(Reads, 70, {0, 0, 20}),
-            .bursts = share(Logs, 90, {10, 40, 80}),
+            .bursts = theme == Transfers ? 0 : share(Logs, 90, {10, 40, 80}),
             .calm = dice_.one_of({3, 10}),
             .contests = all_.size() > 2 ? share(Elections, 50, {0, 0, 10}) : 0};
 }

@@ -53,6 +53,7 @@ void MajorityRounds::on_block_of_messages() {
 }
 
 void MajorityRounds::slow_down_links() {
+    if (context_.socket_buffer_bytes < kSocketBufferBytes) return;  // they would carry too little
     for (const uint32_t from : round_.group) {
         for (const uint32_t to : round_.group) {
             if (from == to) continue;
