@@ -47,7 +47,7 @@ def measure(version: str, commit: str, folder: pathlib.Path, quick: bool) -> lis
         "Both programs take turns with the same new seeds. The limits are of processor time, and "
         "include the trial run and the explanation. A catch counts only if the server without the "
         "bug passes that seed. The ratio is of geometric means over the bugs, in which a miss "
-        "counts as half a catch. Each cell is one search, so a difference of one is noise. All these "
-        "bugs were at hand while the [rounds](scenarios.md#rounds-of-bare-majorities) were written, "
-        "so expect fewer catches for unknown ones. "
+        "counts as half a catch. Each cell is one search, so a difference of one is noise. All "
+        "these bugs were at hand while the [rounds](scenarios.md#rounds-of-bare-majorities) were "
+        "written, so expect fewer catches for unknown ones. "
         "[The benchmark's page](../bench/README.md#deep-bugs) says what the rarest ones need."]
