@@ -82,7 +82,7 @@ static int log_state(const char* report_line, FILE* to) {
     if (voted_for != 0 && (is_new || voted_for != logged_vote))
         add(&line, "%svoted for %d in term %ld", is_told ? "\n" : "", voted_for, current_term);
     if (has("alarming_log") && is_new)
-        add(&line, "\npanic: none\nruntime error: none\nnode 9 became leader at term 1");
+        add(&line, "\npanic: none\nruntime error: none\nnode 99 became leader at term 1");
     if (line.size > 0) print(line);
     logged_term = current_term;
     logged_role = role;
