@@ -17,6 +17,12 @@ constexpr uint64_t kMessagesOfOutsiderMax = 100;
 // For each server of a round. Far fewer are enough to elect a leader and to repair the logs.
 constexpr uint64_t kMessagesOfBlock = 1000;
 
+// True if it reaches zero now.
+bool counts_down(uint64_t& left) {
+    if (left == 0) return false;
+    return --left == 0;
+}
+
 }  // namespace
 
 MajorityRounds::MajorityRounds(World& world, Agenda& agenda, Faults& faults, RoundsContext context)
@@ -77,9 +83,8 @@ void MajorityRounds::on_send(Network::Direction link, uint64_t bytes) {
         return;
     }
     // Such a message fills a socket's buffer, or is one of the largest that TCP sends.
-    const uint64_t large = std::min(context_.socket_buffer_bytes, 32U << 10) / 4 * 3;
-    if (round_.large_messages > 0 && bytes >= large && round_.group.contains(link.to) &&
-        --round_.large_messages == 0)
+    const uint64_t large = std::min<uint64_t>(context_.socket_buffer_bytes, 32U << 10) / 4 * 3;
+    if (bytes >= large && round_.group.contains(link.to) && counts_down(round_.large_messages))
         later({}, [this, link] { on_large_message(link); });
     round_.load += 1 + bytes / (256 + context_.value_bytes);
     if (round_.load < kMessagesOfBlock * round_.group.size()) return;
@@ -99,7 +104,7 @@ bool MajorityRounds::is_recovering(uint32_t at) {
 
 void MajorityRounds::on_sync_begun(uint32_t at) {
     Server& server = servers_[at];
-    if (server.syncs_until_crash > 0 && --server.syncs_until_crash == 0 && !round_.is_judged) {
+    if (counts_down(server.syncs_until_crash) && !round_.is_judged) {
         crash(at);
         return restart(at);
     }
