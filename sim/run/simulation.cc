@@ -139,6 +139,10 @@ void Simulation::Impl::make_nemesis() {
 
 void Simulation::Impl::begin_rounds() {
     const RoundTrip trip = usual_round_trip(setup_);
+    // A measured failover includes the time of an answer, so the election timeout may be far less.
+    const Duration slow_link = can_.takes_election_timeout
+                                   ? setup_.options.election_timeout_min / 10
+                                   : std::min(failover_time(setup_) / 20, milliseconds(50));
     nemesis_->start_rounds(
         {.clients = clients_,
          .value_bytes = setup_.workload.value_bytes,
@@ -148,6 +152,7 @@ void Simulation::Impl::begin_rounds() {
          .exchange = std::max(trip.link * 2 + trip.disk + trip.turns, microseconds(100)),
          .failover = failover_time(setup_),
          .start = setup_.system.times.start,
+         .slow_link = slow_link,
          .stuck_after = stuck_time(setup_),
          .no_service_owed = why_majority_owes_no_service(setup_),
          .knows_voters = !setup_.system.is_executable(),

@@ -31,6 +31,7 @@ struct RoundsContext {
     Duration exchange;    // a message, a sync and the reply
     Duration failover;    // until a majority serves without its leader, if no vote splits
     Duration start;       // of a slow server; otherwise zero
+    Duration slow_link;   // a latency with which elections still succeed
     Duration stuck_after;
     const char* no_service_owed;  // why; null if it is owed
     bool knows_voters;            // otherwise the servers may have chosen them themselves

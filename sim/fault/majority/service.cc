@@ -59,7 +59,7 @@ void MajorityRounds::slow_down_links() {
             if (from == to) continue;
             LinkQuality slow = world_.network().standing({from, to});
             slow.latency = {.kind = LatencyKind::Constant,
-                            .base = std::max(context_.exchange / 2, context_.failover / 20)};
+                            .base = std::max(context_.exchange / 2, context_.slow_link)};
             faults_.change_quality({from, to}, slow);
         }
     }

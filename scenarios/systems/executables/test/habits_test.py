@@ -125,6 +125,8 @@ def swarm(first="1", seeds="1"):
         start = int(first) + number * int(seeds)
         last = start + int(seeds) - 1
         ends(0, "run", "--swarm", "--seeds", f"{start}..{last}", *options_of(*system))
+    # A round is judged on slow links, which must not keep these servers from electing a leader.
+    ends(0, "run", "--swarm", "--seed", "601236", *options_of("slow_answers", "line", "nothing"))
     pathlib.Path("crowd.textproto").write_text("""story: "Hundreds of clients wait at once."
         clients { count: 200 keys: 200 request_timeout: "2s" } duration: "0s"
         step { when { operations_ok: 1 } mark {} }
