@@ -71,6 +71,11 @@ std::vector<std::string> LibraryLinux::crash(CrashCause cause) {
 }
 
 void LibraryLinux::receive(uint32_t from, std::string_view message) {
+    if (from == kCommandMachine) {  // it has no link with faults, and is no peer
+        server_.has_received_ = false;
+        calls().receive(from, message);
+        return go_on();
+    }
     World& world = server_.world_;
     const Network::Direction link{from - 1, server_.node_.position()};
     std::string left;
@@ -216,12 +221,13 @@ long LibraryLinux::call_of_kit(wt_system_call& asked) {
     }
     SystemCall& call = own->call;
     call.number = asked.number;
+    call.process = static_cast<uint32_t>(asked.token >> 32);
     std::ranges::copy(asked.arguments, call.arguments.begin());
     start_.asked = asked;
     const long result = attempt(call, asked.blocks != 0);
     own->is_woken = false;
     if (result == kCallWaits) return result;
-    if (result == kCallNotSimulated) asked.deed = (start_.deed = call.deed).c_str();
+    asked.deed = call.deed.empty() ? "" : (start_.deed = std::move(call.deed)).c_str();
     call = {};
     spare.splice(spare.begin(), waiting, own);
     return result;

@@ -117,6 +117,7 @@ long QuerySocket::look_up(SystemCall& call, std::string_view query, std::string_
     for (uint32_t server = 1; server <= tcp_.servers(); ++server) {
         if (last_label == fmt::format("server{}", server)) ip = TcpAddress::kServers + server;
     }
+    if (last_label == host_name_of(kCommandMachine)) ip = TcpAddress::kServers + kCommandMachine;
     if (ip == 0 && last_label != "arpa")
         return call.not_simulated(
             fmt::format("looks up the name '{}'{}", printable(name), kAddressesOfServers));

@@ -30,12 +30,16 @@ inline constexpr long kBytesOfFiles = -12;
 struct SystemCall {
     long number = 0;
     std::array<long, 6> arguments = {};
+    // Tells the processes of a machine apart; zero if it has only one. It owns the locks of
+    // F_SETLK, and F_GETLK shows it as their `l_pid`.
+    uint32_t process = 0;
 
     // After kCallWaits: make the call again when the host is told to wake `awaited`, or at
     // `deadline`. Making it earlier does no harm.
     const void* awaited = nullptr;
     Instant deadline = Instant::never();
-    // After kCallNotSimulated: what the server does, such as "makes a symbolic link".
+    // After kCallNotSimulated: what the server does, such as "makes a symbolic link". After an
+    // error: empty, or what was refused although most machines have it, such as "the file /proc/x".
     std::string deed = {};
 
     bool has_waited = false;
@@ -58,6 +62,12 @@ struct SystemCall {
     long not_simulated(std::string what = {}) {
         deed = std::move(what);
         return kCallNotSimulated;
+    }
+    // Requires an error that some Linux gives here. If the server then fails, it may not be at
+    // fault.
+    long refuse(std::string feature, int error) {
+        deed = std::move(feature);
+        return -error;
     }
 };
 
@@ -100,8 +110,17 @@ inline constexpr int kIdsOfLinux = 1 << 22;
 // When a run begins, since 1970: 2023-11-14T22:13:20Z.
 inline constexpr Duration kUsualDate = seconds(1'700'000'000);
 
+// The machine on which the user's own commands run, at 10.1.0.1. The servers reach it as they reach
+// each other, but it is their client, and no peer. All machines share one TcpDirectory.
+inline constexpr uint32_t kCommandMachine = 0x10001;
+
+// "server2", "commands"
+inline std::string host_name_of(uint32_t server) {
+    return server == kCommandMachine ? "commands" : "server" + std::to_string(server);
+}
+
 struct LinuxOptions {
-    uint32_t server = 0;
+    uint32_t server = 0;  // its id, or kCommandMachine
     uint64_t seed = 0;
     Duration wall_ahead;  // CLOCK_REALTIME minus CLOCK_MONOTONIC, before any step
     // TCP's timers follow these, so that a healed network soon works again.

@@ -49,6 +49,8 @@ Instant next_probe_of(const Tcp::End& end) {
 
 Tcp::Tcp(LinuxHost& host, const LinuxOptions& options, TcpDirectory& directory)
     : host_(host), options_(options), directory_(directory) {
+    CHECK(directory.servers < kCommandMachine);
+    directory.has_command_machine |= options.server == kCommandMachine;
     for (const TcpOrphan& orphan : std::exchange(directory.orphans[options.server], {})) {
         const auto end = std::make_shared<End>();
         end->link = &link_to(orphan.peer);
@@ -85,7 +87,8 @@ uint16_t Tcp::free_port() {
 
 void Tcp::listen(Listener& listener) {
     listeners_.push_back(&listener);
-    directory_.listeners[listener.address].insert(options_.server);
+    if (options_.server != kCommandMachine)
+        directory_.listeners[listener.address].insert(options_.server);
 }
 
 void Tcp::stop_listening(Listener& listener) {
@@ -93,23 +96,22 @@ void Tcp::stop_listening(Listener& listener) {
     for (const EndRef& waiting : std::exchange(listener.backlog, {})) abort(waiting);
 }
 
-// A local address leads to another server if only that one has ever listened there. So the servers
-// may share one machine, each with ports of its own. Zero: the address belongs to no server.
-uint32_t Tcp::server_at(TcpAddress address) const {
-    const uint32_t id = address.ip - TcpAddress::kServers;
-    if (id >= 1 && id <= directory_.servers) return id;
-    auto found = directory_.listeners.find(address);
-    if (!address.is_local()) {
-        return found != directory_.listeners.end() && found->second.size() == 1
-                   ? *found->second.begin()
-                   : 0;
-    }
-    if (found == directory_.listeners.end()) found = directory_.listeners.find({0, address.port});
-    const Listener* own = listener_at(address);
-    const bool is_own = own != nullptr && (own->address.ip == 0 || own->address == address);
-    if (is_own || found == directory_.listeners.end() || found->second.size() > 1)
-        return options_.server;
-    return *found->second.begin();
+uint32_t TcpDirectory::machine_with(uint32_t ip) const {
+    const uint32_t id = ip - TcpAddress::kServers;
+    return id <= servers || (id == kCommandMachine && has_command_machine) ? id : 0;
+}
+
+// A local address leads to another server if only that one has ever used it. So the servers may
+// share one machine, each with ports of its own.
+uint32_t TcpDirectory::machine_at(TcpAddress address, const Owners& owners, uint32_t own,
+                                  bool is_own) const {
+    if (const uint32_t id = machine_with(address.ip)) return id;
+    auto found = owners.find(address);
+    if (address.is_local() && found == owners.end()) found = owners.find({0, address.port});
+    const uint32_t only =
+        found != owners.end() && found->second.size() == 1 ? *found->second.begin() : 0;
+    if (!address.is_local()) return only;
+    return is_own || only == 0 || own == kCommandMachine ? own : only;
 }
 
 Tcp::Listener* Tcp::listener_at(TcpAddress address) const {
@@ -128,7 +130,10 @@ Tcp::Listener* Tcp::listener_at(TcpAddress address) const {
 
 Tcp::EndRef Tcp::connect(TcpAddress from, TcpAddress to, const Settings& settings) {
     if (to.ip == 0) to.ip = TcpAddress::kLoopback;
-    const uint32_t server = server_at(to);
+    const Listener* own = listener_at(to);
+    const bool is_own = own != nullptr && (own->address.ip == 0 || own->address == to);
+    const uint32_t server =
+        directory_.machine_at(to, directory_.listeners, options_.server, is_own);
     if (server == 0) return nullptr;
     if (from.port == 0) from.port = free_port();
     if (from.ip == 0) from.ip = own_ip_towards(to);
@@ -283,7 +288,7 @@ void Tcp::flush(Link& link) {
     for (const EndRef& end : link.touched) {
         end->is_touched = false;
         const bool was_asked = std::exchange(end->was_asked, false);
-        if (end->is_broken() || !send_new(*end) || &link == own_link_) continue;
+        if (end->is_broken() || !send_new(*end) || !leads_to_peer(link)) continue;
         traffic_.sends = true;
         traffic_.replies |= link.was_asked;
         traffic_.sends_as_callee |= end->is_accepted;
@@ -546,7 +551,7 @@ void Tcp::take_data(const EndRef& end, const TcpSegment& segment) {
     if (end->received == before) return;
     notify_socket(*end, EPOLLIN);
     end->was_asked = end->is_accepted;
-    if (end->link != own_link_)
+    if (leads_to_peer(*end->link))
         (end->is_accepted ? end->link->was_asked : traffic_.got_answer) = true;
 }
 

@@ -27,13 +27,23 @@ struct TcpOrphan {
     bool resets = false;
 };
 
-// What all servers of a run know.
+// What all machines of a run know.
 struct TcpDirectory {
-    uint32_t servers = 0;
-    std::map<TcpAddress, std::set<uint32_t>> listeners;       // who has ever listened there
-    int64_t ends = 0;                                         // of connections, so far
-    uint32_t ports = 0;                                       // that were given out
+    // The machines that have ever used each address. A crash removes nothing.
+    using Owners = std::map<TcpAddress, std::set<uint32_t>>;
+
+    uint32_t servers = 0;  // their ids are 1 to this
+    Owners listeners;      // without the command machine, which only its own address reaches
+    int64_t ends = 0;      // of connections, so far
+    uint32_t ports = 0;    // that were given out
     std::map<uint32_t, std::vector<TcpOrphan>> orphans = {};  // for the next start of each server
+    bool has_command_machine = false;  // from the construction of its SimLinux on
+
+    // The id of the machine that was given this address, such as 2 for 10.0.0.2; or else zero.
+    uint32_t machine_with(uint32_t ip) const;
+    // The machine to which the address leads from the machine `own`; zero if there is none.
+    // `is_own` says that a socket of `own` has the address now.
+    uint32_t machine_at(TcpAddress address, const Owners& owners, uint32_t own, bool is_own) const;
 };
 
 class Tcp {
@@ -119,7 +129,8 @@ class Tcp {
         Settings settings = {};
         std::deque<EndRef> backlog = {};
     };
-    // What happened on the connections with other servers in one event.
+    // What happened on the connections with other servers in one event. Those with the command
+    // machine do not count.
     struct Traffic {
         bool sends = false;       // new data
         bool replies = false;     // the same, to a server that has sent a request in this event
@@ -164,7 +175,9 @@ class Tcp {
 
  private:
     Link& link_to(uint32_t peer);
-    uint32_t server_at(TcpAddress address) const;
+    bool leads_to_peer(const Link& link) const {
+        return &link != own_link_ && link.peer != kCommandMachine;
+    }
     Listener* listener_at(TcpAddress address) const;
     void join(const EndRef& end, Link& link);
     void leave(EndRef end, int error);

@@ -22,7 +22,7 @@ constexpr std::string_view kMounts =
 
 // The numbers agree with those of process_queries.cc.
 constexpr KernelFile kKernelFiles[] = {
-    {"/etc/hostname", "server{server}\n"},
+    {"/etc/hostname", "{host}\n"},
     {"/etc/hosts", "127.0.0.1 localhost\n{hosts}"},
     {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n"},
     {"/etc/resolv.conf", "nameserver 127.0.0.1\n"},
@@ -70,7 +70,7 @@ constexpr KernelFile kKernelFiles[] = {
      "cpu2 0 0 0 0 0 0 0 0 0 0\ncpu3 0 0 0 0 0 0 0 0 0 0\nctxt 0\nbtime {boot_time}\n"},
     {"/proc/sys/fs/file-max", "1048576\n"},
     {"/proc/sys/fs/nr_open", "1048576\n"},
-    {"/proc/sys/kernel/hostname", "server{server}\n"},
+    {"/proc/sys/kernel/hostname", "{host}\n"},
     {"/proc/sys/kernel/osrelease", "6.1.0\n"},
     {"/proc/sys/kernel/ostype", "Linux\n"},
     {"/proc/sys/kernel/pid_max", "4194304\n"},
@@ -189,8 +189,11 @@ void SimLinux::fill_kernel_folder(Inode& folder) {
 
 std::string SimLinux::text_of_kernel(std::string_view path) {
     std::string hosts;
-    for (uint32_t server = 1; server <= tcp_.servers(); ++server)
-        hosts += fmt::format("{} server{}\n", text_of_ip(TcpAddress::kServers + server), server);
+    const auto add_host = [&](uint32_t id) {
+        hosts += fmt::format("{} {}\n", text_of_ip(TcpAddress::kServers + id), host_name_of(id));
+    };
+    for (uint32_t server = 1; server <= tcp_.servers(); ++server) add_host(server);
+    if (options_.server == kCommandMachine) add_host(kCommandMachine);
     std::string processors;
     for (int each = 0; each < 4; ++each) {
         processors += fmt::format(
@@ -202,7 +205,7 @@ std::string SimLinux::text_of_kernel(std::string_view path) {
         path.ends_with("/uuid") ? host_.draw() : mix(options_.seed, files_.power_cuts());
     return fmt::format(
         fmt::runtime(std::ranges::find(kKernelFiles, path, &KernelFile::path)->text),
-        fmt::arg("server", options_.server), fmt::arg("process", options_.process()),
+        fmt::arg("host", host_name_of(options_.server)), fmt::arg("process", options_.process()),
         fmt::arg("user", kSimulatedUser), fmt::arg("hosts", hosts),
         fmt::arg("processors", processors), fmt::arg("uuid", text_of_uuid(chance)),
         fmt::arg("working_folder", absolute_path(*working_folder_)),

@@ -1,6 +1,5 @@
 // What a server asks about its process and its machine. The answers are the same everywhere, so
 // that a seed repeats on another machine.
-#include <fmt/format.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -24,7 +23,7 @@ long give_answer(const SystemCall& call, std::size_t argument, const Answer& ans
 
 utsname names_of_server(uint32_t server) {
     utsname names{"Linux", "", "6.1.0", "#1", "x86_64", "(none)"};
-    fmt::format_to(names.nodename, "server{}", server);
+    host_name_of(server).copy(names.nodename, sizeof names.nodename - 1);
     return names;
 }
 

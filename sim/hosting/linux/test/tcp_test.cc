@@ -94,6 +94,40 @@ TEST(Tcp, BytesArriveOnceAndInOrder) {
     }
 }
 
+TEST(Tcp, TheCommandMachineIsAClientAndNoPeer) {
+    TcpDirectory directory{.servers = 1};
+    TestHost server(directory, 1, 1);
+    TestHost commands(directory, kCommandMachine, 2);
+    const auto pass = [](TestHost& from, TestHost& to) {
+        const Tcp::Traffic traffic = from.calls->end_event();
+        for (const auto& [receiver, message] : std::exchange(from.sent, {})) {
+            EXPECT_EQ(receiver, to.files.options().server);
+            to.calls->receive(from.files.options().server, message);
+        }
+        return traffic;
+    };
+    const auto connect = [](TestHost& host, uint32_t ip) {
+        const sockaddr_in to = TwoServers::address_of(ip);
+        const long socket = host(SYS_socket, AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+        EXPECT_EQ(host(SYS_connect, socket, &to, sizeof to), -EINPROGRESS);
+        return socket;
+    };
+    const long listener = TwoServers::listen(server);
+    EXPECT_EQ(commands(SYS_write, connect(commands, TcpAddress::kLoopback), "x", 1), -ECONNREFUSED);
+    const long client = connect(commands, TcpAddress::kServers + 1);
+    pass(commands, server);
+    pass(server, commands);
+    EXPECT_EQ(commands(SYS_write, client, "x", 1), 1);
+    pass(commands, server);
+    sockaddr_in from{};
+    socklen_t size = sizeof from;
+    EXPECT_EQ(server(SYS_write, server(SYS_accept4, listener, &from, &size, 0), "y", 1), 1);
+    EXPECT_EQ(text_of_ip(ntohl(from.sin_addr.s_addr)), "10.1.0.1");
+    connect(server, TcpAddress::kServers + kCommandMachine);
+    EXPECT_FALSE(pass(server, commands).sends);
+    EXPECT_EQ(commands(SYS_read, client, &from, sizeof from), 1);
+}
+
 TEST(Tcp, AfterAPowerCutOnlyAWriteOrKeepaliveEndsAConnection) {
     TwoServers both;
     TwoServers::listen(both.two);
