@@ -8,6 +8,7 @@
 #include "sim/hosting/exec/executable_system.h"
 #include "sim/hosting/library/library_libc.h"
 #include "sim/hosting/library/system_library.h"
+#include "sim/hosting/loader/adapter_call.h"
 
 namespace wavetank {
 namespace {
@@ -42,6 +43,8 @@ class LibrarySystem final : public HostedSystem {
             for (std::size_t i = 0; i < count; ++i)
                 all.push_back({kept(own[i].what), kept(own[i].missing_because), own[i].effect});
         }
+        if (!AdapterCall::refusal.empty())
+            all.push_back({"a system call", kept(AdapterCall::refusal.c_str()), WT_VOIDS_FAILURE});
         return all;
     }
 

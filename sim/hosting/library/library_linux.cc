@@ -15,10 +15,10 @@ static_assert(WT_CALL_WAITS == kCallWaits && WT_CALL_NOT_SIMULATED == kCallNotSi
 
 namespace {
 
-// It is followed by kTcpMessage, or else by this byte.
+// It is followed by kTcpMessage or kUdpMessage, or else by this byte.
 constexpr std::string_view kMarkOfLinux = "\xf7T";
 constexpr char kOfAdapter = 0;
-static_assert(kOfAdapter != kTcpMessage);
+static_assert(kOfAdapter != kTcpMessage && kOfAdapter != kUdpMessage);
 
 }  // namespace
 
@@ -32,13 +32,13 @@ void print_for_server(std::string_view text, bool is_error) {
 LibraryMessage LibraryMessage::of(std::string_view on_network) {
     if (!on_network.starts_with(kMarkOfLinux)) return {false, on_network};
     on_network.remove_prefix(kMarkOfLinux.size());
-    const bool is_tcp = on_network.starts_with(kTcpMessage);
-    return {is_tcp, on_network.substr(is_tcp ? 0 : 1)};
+    const bool is_of_linux = !on_network.starts_with(kOfAdapter);
+    return {is_of_linux, on_network.substr(is_of_linux ? 0 : 1)};
 }
 
 std::string LibraryMessage::on_network() const {
-    if (!is_tcp && !bytes.starts_with(kMarkOfLinux)) return std::string(bytes);
-    return std::string(kMarkOfLinux).append(is_tcp ? 0 : 1, kOfAdapter).append(bytes);
+    if (!is_of_linux && !bytes.starts_with(kMarkOfLinux)) return std::string(bytes);
+    return std::string(kMarkOfLinux).append(is_of_linux ? 0 : 1, kOfAdapter).append(bytes);
 }
 
 void LibraryLinux::start(std::optional<uint64_t> damage) {

@@ -19,10 +19,10 @@ class LibraryServer;
 // Writes to the real standard output, or to that for errors.
 void print_for_server(std::string_view text, bool is_error);
 
-// TCP and wt_send share the network. A message of TCP has a mark before it. So has one of wt_send
-// that begins like that mark.
+// Sockets and wt_send share the network. A message of a socket has a mark before it. So has one of
+// wt_send that begins like that mark.
 struct LibraryMessage {
-    bool is_tcp = false;
+    bool is_of_linux = false;
     std::string_view bytes;
 
     static LibraryMessage of(std::string_view on_network);

@@ -117,7 +117,7 @@ std::string LibraryServer::description_of(std::string_view message) {
         return linux_.is_of_kit() ? "" : of_adapter(data);
     };
     const auto [is_tcp, own] = LibraryMessage::of(message);
-    return is_tcp ? words_of_tcp(own, of_data) : of_adapter(own);
+    return is_tcp ? words_of_sockets(own, of_data) : of_adapter(own);
 }
 
 std::string LibraryServer::words_of_message(const std::string& bytes) {

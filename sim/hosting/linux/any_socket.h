@@ -43,6 +43,18 @@ inline std::string_view address_of_call(const SystemCall& call) {
 // Copies what fits, and sets `size` to the whole size. `to` may be null.
 void give_address(std::string_view raw, void* to, socklen_t* size);
 
+// One item of the ancillary data of sendmsg or recvmsg (cmsg(3)).
+struct Ancillary {
+    int level;
+    int type;
+    std::string_view value;
+
+    bool is(int its_level, int its_type) const { return level == its_level && type == its_type; }
+    std::string bytes() const;
+    // Nothing if a size is wrong.
+    static std::optional<std::vector<Ancillary>> all_in(std::string_view rest);
+};
+
 class AnySocket : public OpenFile {
  public:
     struct Kind {
@@ -76,6 +88,8 @@ class AnySocket : public OpenFile {
     // Of SO_SNDBUF or SO_RCVBUF.
     int64_t buffer_bytes(int name) const;
     virtual int64_t default_buffer_bytes() const { return kLinuxBufferBytes; }
+    // Before an option is stored. Returns zero, or a negative errno.
+    virtual long use_option(OptionName /*name*/, std::string_view /*value*/) { return 0; }
     virtual void on_option() {}
     // The value of an option that only this kind of socket knows.
     virtual std::optional<std::string> own_option(OptionName /*name*/) { return std::nullopt; }
@@ -83,8 +97,9 @@ class AnySocket : public OpenFile {
 
  private:
     static constexpr int64_t kLinuxBufferBytes = 212'992;  // wmem_default and wmem_max
-    long set_option(const SystemCall& call);
-    std::string value_of_option(OptionName name);
+    long on_option_call(SystemCall& call);
+    long set_option(OptionName name, std::string_view value);
+    std::string value_of_option(OptionName name, int usual);
 
     const Kind kind_;
     std::map<OptionName, std::string> options_;  // as they were set

@@ -29,7 +29,7 @@ long Epoll::change(int operation, int descriptor, OpenFile& file, const epoll_ev
     if (operation == EPOLL_CTL_DEL) return remove(watch), 0;
     watch.events = wanted->events | EPOLLERR | EPOLLHUP;
     watch.data = wanted->data.u64;
-    if ((file.events() & watch.events) != 0) queue(watch);
+    if ((with_synonyms(file.events()) & watch.events) != 0) queue(watch);
     return 0;
 }
 
@@ -45,7 +45,7 @@ long Epoll::collect(std::span<epoll_event> to) {
         EpollWatch& watch = *queued_.front();
         queued_.pop_front();
         watch.is_queued = false;
-        const uint32_t events = watch.file->events() & watch.events;
+        const uint32_t events = with_synonyms(watch.file->events()) & watch.events;
         if (events == 0) continue;
         to[count++] = {events, {.u64 = watch.data}};
         if ((watch.events & EPOLLONESHOT) != 0) {
@@ -60,7 +60,7 @@ long Epoll::collect(std::span<epoll_event> to) {
 
 uint32_t Epoll::events() const {
     const auto is_ready = [](const EpollWatch* it) {
-        return (it->file->events() & it->events) != 0;
+        return (with_synonyms(it->file->events()) & it->events) != 0;
     };
     return std::ranges::any_of(queued_, is_ready) ? uint32_t{EPOLLIN} : 0;
 }

@@ -122,9 +122,7 @@ long TimerFile::control(SystemCall& call) {
     if (!sets && call.number != SYS_timerfd_gettime) return OpenFile::control(call);
     const Instant now = host_.now();
     const itimerspec wanted = sets ? *call.pointer<itimerspec>(2) : itimerspec{};
-    for (const timespec& each : {wanted.it_value, wanted.it_interval}) {
-        if (each.tv_sec < 0 || each.tv_nsec < 0 || each.tv_nsec >= seconds(1).nanos) return -EINVAL;
-    }
+    if (!is_valid(wanted.it_value) || !is_valid(wanted.it_interval)) return -EINVAL;
     if (auto* before = call.pointer<itimerspec>(sets ? 3 : 1)) {
         *before = {timespec_of(period_),
                    timespec_of(due_ == Instant::never() ? Duration() : due_ - now)};

@@ -236,6 +236,8 @@ struct stat FileSystem::status_of(const Inode& inode) const {
     status.st_blocks = (status.st_size + 511) / 512;
     status.st_atim = status.st_mtim = status.st_ctim =
         timespec_of(inode.changed_at - Instant{} + options_.wall_ahead);
+    if (inode.accessed_at)
+        status.st_atim = timespec_of(*inode.accessed_at - Instant{} + options_.wall_ahead);
     return status;
 }
 

@@ -5,6 +5,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -41,6 +42,7 @@ struct Inode : std::enable_shared_from_this<Inode> {
     uint64_t number = 0;
     mode_t mode = 0;  // with its type
     Instant changed_at;
+    std::optional<Instant> accessed_at;  // only utimensat sets it; until then, it is `changed_at`
     uint32_t links = 0;
     bool is_in_memory = false;  // as in tmpfs: it never fails, and a crash removes it
     Device device = Device::None;
@@ -74,15 +76,6 @@ struct Inode : std::enable_shared_from_this<Inode> {
     // While it is mapped into memory: a real file with the same bytes, which the mappings share.
     int mirror = -1;
     bool mirror_may_differ = false;  // it was mapped for writing
-
-    struct Lock {
-        const OpenFile* owner;
-        bool is_flock;  // otherwise of fcntl; the two kinds ignore each other
-        bool is_exclusive;
-        int64_t begin;
-        int64_t end;
-    };
-    std::vector<Lock> locks;
 };
 
 }  // namespace wavetank

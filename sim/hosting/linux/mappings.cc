@@ -42,6 +42,7 @@ long Mappings::map(SystemCall& call, const RegularFile* file) {
         Inode& inode = *file->inode();
         if ((file->flags & O_ACCMODE) == O_WRONLY || (writes && !may_write)) return -EACCES;
         if (inode.is_folder()) return -ENODEV;
+        if ((call.integer(3) & MAP_SYNC) != 0) return -EOPNOTSUPP;  // it needs persistent memory
         if (!files_.make_mirror(inode)) return call.not_simulated(kNoRoomForMapping);
         inode.mirror_may_differ |= is_shared && writes;
         real.arguments[4] = inode.mirror;

@@ -3,11 +3,13 @@
 #include <sys/syscall.h>
 
 #include "sim/hosting/linux/epoll.h"
+#include "sim/hosting/linux/file_locks.h"
 
 namespace wavetank {
 
 OpenFile::~OpenFile() {
     while (!watches.empty()) watches.back()->epoll->remove(*watches.back());
+    if (locks != nullptr) locks->on_last_close(*this);
 }
 
 long OpenFile::control(SystemCall& call) {
@@ -15,8 +17,10 @@ long OpenFile::control(SystemCall& call) {
         case SYS_lseek:
         case SYS_fallocate:
         case SYS_fadvise64:
+        case SYS_sync_file_range:
             return -ESPIPE;
         case SYS_fsync:
+        case SYS_readahead:
         case SYS_ftruncate:
         case SYS_epoll_ctl:
         case SYS_epoll_pwait:
@@ -41,7 +45,7 @@ struct stat OpenFile::status() const {
 
 void OpenFile::notify(uint32_t events) {
     for (EpollWatch* watch : watches) {
-        if ((watch->events & events) != 0) watch->epoll->queue(*watch);
+        if ((watch->events & with_synonyms(events)) != 0) watch->epoll->queue(*watch);
     }
     host_.wake(this);
     host_.wake(&host_);

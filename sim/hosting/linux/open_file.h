@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <memory>
 #include <span>
 #include <string>
 #include <utility>
@@ -17,6 +18,13 @@
 namespace wavetank {
 
 class Epoll;
+class FileLocks;
+
+// Linux has two more names for the events of ordinary data.
+inline uint32_t with_synonyms(uint32_t events) {
+    if ((events & EPOLLIN) != 0) events |= EPOLLRDNORM;
+    return (events & EPOLLOUT) != 0 ? events | EPOLLWRNORM : events;
+}
 
 // The interest of one epoll in one descriptor.
 struct EpollWatch {
@@ -28,6 +36,9 @@ struct EpollWatch {
     bool is_queued = false;
 };
 
+// Open files on their way through a Unix socket (SCM_RIGHTS).
+using PassedFiles = std::vector<std::shared_ptr<OpenFile>>;
+
 class OpenFile {
  public:
     OpenFile(LinuxHost& host, int open_flags) : flags(open_flags), host_(host) {}
@@ -37,7 +48,8 @@ class OpenFile {
 
     struct Transfer {
         bool peeks = false;
-        int64_t at = -1;  // in a file that has positions; negative: at its own
+        int64_t at = -1;               // in a file that has positions; negative: at its own
+        PassedFiles* files = nullptr;  // a write takes them, and a read sets them; null: none
     };
     virtual long read(std::span<char> /*to*/, Transfer) { return -EINVAL; }
     virtual long write(std::string_view /*bytes*/, Transfer) { return -EINVAL; }
@@ -49,9 +61,11 @@ class OpenFile {
     // How many bytes a write would take at once, if that is certain.
     virtual long room() const { return 0; }
     virtual struct stat status() const;
+    // The same for all open files whose locks can exclude each other.
+    virtual const void* identity() const { return this; }
     virtual bool has_positions() const { return false; }
     virtual bool is_socket() const { return false; }      // an AnySocket
-    virtual bool has_datagrams() const { return false; }  // a QuerySocket
+    virtual bool has_datagrams() const { return false; }  // a DatagramSocket
 
     // These events may have become true. It wakes the calls that wait for this file, and those that
     // wait for the host, which are poll and select.
@@ -61,6 +75,7 @@ class OpenFile {
     Duration read_timeout;   // zero: none
     Duration write_timeout;  // the same
     std::vector<EpollWatch*> watches;
+    FileLocks* locks = nullptr;  // null if it has never owned a lock
 
  protected:
     LinuxHost& host_;

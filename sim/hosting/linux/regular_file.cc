@@ -2,7 +2,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <sys/file.h>
+#include <fmt/format.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -13,10 +13,6 @@
 #include "core/base/hash.h"
 
 namespace wavetank {
-
-RegularFile::~RegularFile() {
-    for (const bool is_flock : {false, true}) unlock({this, is_flock, false, 0, INT64_MAX});
-}
 
 bool RegularFile::is_misaligned(int64_t offset, std::size_t bytes) const {
     return (flags & O_DIRECT) != 0 &&
@@ -57,10 +53,6 @@ long RegularFile::control(SystemCall& call) {
             return 0;
         case SYS_getdents64:
             return list({call.pointer(1), static_cast<uint32_t>(call.size(2))});
-        case SYS_flock:
-            return lock_by_flock(call);
-        case SYS_fcntl:
-            return lock_by_fcntl(call);
         case SYS_fadvise64:
         case SYS_readahead:
         case SYS_sync_file_range:  // it promises nothing
@@ -87,7 +79,7 @@ long RegularFile::allocate(SystemCall& call) {
     if ((flags & O_ACCMODE) == O_RDONLY) return -EBADF;
     if (call.arguments[3] > INT64_MAX - begin) return -EFBIG;
     if (mode != 0 && mode != FALLOC_FL_PUNCH_HOLE && mode != FALLOC_FL_ZERO_RANGE)
-        return call.not_simulated();
+        return call.refuse(fmt::format("the mode {:#x} of fallocate", mode), EOPNOTSUPP);
     const int64_t end = begin + call.arguments[3];
     if (mode != 0 && begin < size()) {
         const std::string zeros(static_cast<std::size_t>(std::min(end, size()) - begin), '\0');
@@ -135,76 +127,6 @@ long RegularFile::list(std::span<char> to) {
         position_ = next->first;
     }
     return static_cast<long>(used);
-}
-
-// --- Locks ---
-
-const Inode::Lock* RegularFile::obstacle_to(const Inode::Lock& wanted) const {
-    const auto found = std::ranges::find_if(inode_->locks, [&](const Inode::Lock& held) {
-        return held.owner != this && held.is_flock == wanted.is_flock && held.begin < wanted.end &&
-               wanted.begin < held.end && (held.is_exclusive || wanted.is_exclusive);
-    });
-    return found == inode_->locks.end() ? nullptr : &*found;
-}
-
-void RegularFile::unlock(const Inode::Lock& range) {
-    if (inode_->locks.empty()) return;
-    for (const Inode::Lock& held : std::exchange(inode_->locks, {})) {
-        const bool is_meant = held.owner == this && held.is_flock == range.is_flock;
-        Inode::Lock before = held;
-        Inode::Lock after = held;
-        if (is_meant) before.end = std::min(held.end, range.begin);
-        after.begin = is_meant ? std::max(held.begin, range.end) : held.end;
-        for (const Inode::Lock& rest : {before, after}) {
-            if (rest.begin < rest.end) inode_->locks.push_back(rest);
-        }
-    }
-    host_.wake(inode_.get());
-}
-
-// Linux gives up the old lock before it tries the new one.
-long RegularFile::lock_by_flock(SystemCall& call) {
-    const int mode = call.integer(1) & ~LOCK_NB;
-    if (mode != LOCK_SH && mode != LOCK_EX && mode != LOCK_UN) return -EINVAL;
-    const Inode::Lock wanted{this, true, mode == LOCK_EX, 0, INT64_MAX};
-    if (!call.has_waited) unlock(wanted);
-    if (mode == LOCK_UN) return 0;
-    if (obstacle_to(wanted) != nullptr)
-        return mode == call.integer(1) ? call.wait_for(inode_.get()) : -EWOULDBLOCK;
-    inode_->locks.push_back(wanted);
-    return 0;
-}
-
-// A server is one process, so only the locks of open files (F_OFD_SETLK) exclude each other.
-long RegularFile::lock_by_fcntl(SystemCall& call) {
-    const int command = call.integer(1);
-    auto& asked = *call.pointer<struct flock>(2);
-    const int64_t at = asked.l_start + (asked.l_whence == SEEK_CUR   ? position_
-                                        : asked.l_whence == SEEK_END ? size()
-                                                                     : 0);
-    const Inode::Lock wanted{this, false, asked.l_type == F_WRLCK, std::min(at, at + asked.l_len),
-                             asked.l_len == 0 ? INT64_MAX : std::max(at, at + asked.l_len)};
-    if (wanted.begin < 0) return -EINVAL;
-    const Inode::Lock* obstacle = asked.l_type == F_UNLCK ? nullptr : obstacle_to(wanted);
-    if (command == F_GETLK || command == F_OFD_GETLK) {
-        asked.l_type = F_UNLCK;
-        if (obstacle == nullptr) return 0;
-        asked = {static_cast<short>(obstacle->is_exclusive ? F_WRLCK : F_RDLCK), SEEK_SET,
-                 obstacle->begin, obstacle->end == INT64_MAX ? 0 : obstacle->end - obstacle->begin,
-                 -1};
-        return 0;
-    }
-    if (asked.l_type != F_UNLCK &&
-        (flags & O_ACCMODE) == (wanted.is_exclusive ? O_RDONLY : O_WRONLY))
-        return -EBADF;
-    if (obstacle != nullptr) {
-        return command == F_SETLKW || command == F_OFD_SETLKW ? call.wait_for(inode_.get())
-                                                              : -EAGAIN;
-    }
-    if (command == F_SETLK || command == F_SETLKW) return 0;
-    unlock(wanted);
-    if (asked.l_type != F_UNLCK) inode_->locks.push_back(wanted);
-    return 0;
 }
 
 }  // namespace wavetank

@@ -12,7 +12,6 @@ class RegularFile final : public OpenFile {
  public:
     RegularFile(LinuxHost& host, int open_flags, FileSystem& files, InodeRef inode)
         : OpenFile(host, open_flags), files_(files), inode_(std::move(inode)) {}
-    ~RegularFile() override;
 
     long read(std::span<char> to, Transfer how) override;
     // The caller syncs a file with O_DSYNC.
@@ -22,6 +21,7 @@ class RegularFile final : public OpenFile {
     struct stat status() const override {
         return files_.status_of(*inode_);
     }
+    const void* identity() const override { return inode_.get(); }
     bool has_positions() const override { return true; }
     // Begins a sync of this many bytes at the end of the last write, and returns its number.
     uint64_t sync_last_write(uint64_t bytes) {
@@ -35,10 +35,6 @@ class RegularFile final : public OpenFile {
     long seek(int64_t offset, int from);
     long allocate(SystemCall& call);
     long list(std::span<char> to);
-    long lock_by_flock(SystemCall& call);
-    long lock_by_fcntl(SystemCall& call);
-    const Inode::Lock* obstacle_to(const Inode::Lock& wanted) const;
-    void unlock(const Inode::Lock& range);
 
     FileSystem& files_;
     const InodeRef inode_;

@@ -6,50 +6,33 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "core/base/check.h"
+#include "sim/hosting/linux/call_table.h"
 #include "sim/hosting/linux/epoll.h"
 
 namespace wavetank {
 namespace {
 
-// Replaces a call by the more general one that Linux has for the same job.
-void generalize(SystemCall& call) {
-    const auto [a, b, c, d, e, f] = call.arguments;
-    const auto as = [&](long number, std::array<long, 6> arguments) {
-        call.number = number;
-        call.arguments = arguments;
+UseOfCall use_of_call(long number) {
+    SystemCall call{number};
+    generalize(call);
+    const CallShape shape = shape_of(call.number, 0);
+    if (shape.group == CallGroup::Process || shape.group == CallGroup::Absent)
+        return UseOfCall::OnNoFile;
+    const auto is_descriptor = [](const Argument& it) {
+        return it.kind == Argument::Kind::Descriptor || it.kind == Argument::Kind::NewDescriptor;
     };
-    // clang-format off
-    switch (call.number) {
-#ifdef SYS_open  // newer architectures lack these
-        case SYS_open: return as(SYS_openat, {AT_FDCWD, a, b, c});
-        case SYS_creat: return as(SYS_openat, {AT_FDCWD, a, O_CREAT | O_WRONLY | O_TRUNC, b});
-        case SYS_stat: return as(SYS_newfstatat, {AT_FDCWD, a, b});
-        case SYS_lstat: return as(SYS_newfstatat, {AT_FDCWD, a, b, AT_SYMLINK_NOFOLLOW});
-        case SYS_access: return as(SYS_faccessat2, {AT_FDCWD, a, b});
-        case SYS_symlink: return as(SYS_symlinkat, {a, AT_FDCWD, b});
-        case SYS_mkdir: return as(SYS_mkdirat, {AT_FDCWD, a, b});
-        case SYS_rmdir: return as(SYS_unlinkat, {AT_FDCWD, a, AT_REMOVEDIR});
-        case SYS_unlink: return as(SYS_unlinkat, {AT_FDCWD, a});
-        case SYS_rename: return as(SYS_renameat2, {AT_FDCWD, a, AT_FDCWD, b});
-        case SYS_link: return as(SYS_linkat, {AT_FDCWD, a, AT_FDCWD, b});
-        case SYS_readlink: return as(SYS_readlinkat, {AT_FDCWD, a, b, c});
-        case SYS_chmod: return as(SYS_fchmodat, {AT_FDCWD, a, b});
-        case SYS_chown: return as(SYS_faccessat2, {AT_FDCWD, a});
-        case SYS_lchown: return as(SYS_faccessat2, {AT_FDCWD, a, 0, AT_SYMLINK_NOFOLLOW});
-        case SYS_pipe: return as(SYS_pipe2, {a});
-        case SYS_eventfd: return as(SYS_eventfd2, {a});
-        case SYS_epoll_create: return as(SYS_epoll_create1, {});
-        case SYS_epoll_wait: return as(SYS_epoll_pwait, {a, b, c, d});
-#endif
-        case SYS_renameat: return as(SYS_renameat2, {a, b, c, d});
-        case SYS_faccessat: return as(SYS_faccessat2, {a, b});
-        case SYS_fchownat: return as(SYS_faccessat2, {a, b, 0, e});
-        case SYS_dup: return as(SYS_fcntl, {a, F_DUPFD});
-        case SYS_accept: return as(SYS_accept4, {a, b, c});
-        case SYS_fdatasync: return as(SYS_fsync, {a});
-        default: return;
-    }
-    // clang-format on
+    return is_descriptor(shape.arguments[0]) &&
+                   std::ranges::count_if(shape.arguments, is_descriptor) == 1
+               ? UseOfCall::OnOneDescriptor
+               : UseOfCall::Other;
+}
+
+long refuse_absent(SystemCall& call) {
+    const std::string name = name_of_system_call(call.number);
+    if (name.ends_with("xattr")) return call.refuse("extended attributes", EOPNOTSUPP);
+    return call.refuse(call.number == SYS_io_uring_setup ? "io_uring" : "the system call " + name,
+                       ENOSYS);
 }
 
 }  // namespace
@@ -63,15 +46,19 @@ std::string name_of_system_call(long number) {
 }
 
 bool raises_sigpipe(const SystemCall& call, long result) {
-    if (result != -EPIPE) return false;
-    const int flags = call.number == SYS_sendmsg                                 ? call.integer(2)
-                      : call.number == SYS_sendto || call.number == SYS_sendmmsg ? call.integer(3)
-                                                                                 : 0;
+    if (result != -EPIPE || call.is_of_datagram) return false;
+    const int flags = call.number == SYS_sendmsg  ? call.integer(2)
+                      : call.number == SYS_sendto ? call.integer(3)
+                                                  : 0;
     return (flags & MSG_NOSIGNAL) == 0;
 }
 
 SimLinux::SimLinux(LinuxHost& host, FileSystem& files, TcpDirectory& directory)
-    : host_(host), files_(files), tcp_(host, files.options(), directory), mappings_(files) {
+    : host_(host),
+      files_(files),
+      tcp_(host, files.options(), directory),
+      udp_(host, tcp_, directory),
+      mappings_(files) {
     const auto first = files.root()->entries.find(kWorkingFolder);
     working_folder_ = first != files.root()->entries.end() ? first->second : files.root();
     for (const Device device : {Device::Null, Device::Output, Device::Errors}) {
@@ -85,61 +72,77 @@ long SimLinux::call(SystemCall& call) {
     generalize(call);
     long result = call.sync != 0 ? 0 : carry_out(call);
     if (call.sync != 0) result = end_sync(call);
-    if (result != kCallWaits && call.has_waited) files_of_waiting_.erase(&call);
+    if (result != kCallWaits && call.has_waited) {
+        locks_.on_end_of_wait(call);
+        files_of_waiting_.erase(&call);
+    }
+    if (result >= 0) call.deed.clear();
     call.has_waited |= result == kCallWaits;
     // The delivery may wake the caller before it has begun to wait.
     return tcp_.deliver_to_itself() && result == kCallWaits ? this->call(call) : result;
 }
 
 long SimLinux::carry_out(SystemCall& call) {
-    switch (call.number) {
-        case SYS_socket:
-        case SYS_socketpair:
-            return open_socket(call);
-        case SYS_pipe2:
-            return open_pipe(call);
-        case SYS_eventfd2:
-        case SYS_signalfd4:
-        case SYS_timerfd_create:
-        case SYS_epoll_create1:
-        case SYS_memfd_create:
-            return open_in_memory(call);
-        case SYS_mmap: {
-            if ((call.integer(3) & MAP_ANONYMOUS) != 0) return mappings_.map(call, nullptr);
-            if (file_at(call.arguments[4]) == nullptr) return -EBADF;
-            const auto* file = dynamic_cast<RegularFile*>(file_at(call.arguments[4]));
-            return file == nullptr ? call.not_simulated() : mappings_.map(call, file);
-        }
-        case SYS_munmap:
-        case SYS_mremap:
-        case SYS_mprotect:
-        case SYS_msync:
-            return mappings_.change(call);
-        case SYS_io_setup:
-        case SYS_io_destroy:
-        case SYS_io_submit:
-        case SYS_io_getevents:
+    switch (const CallGroup group = shape_of(call.number, call.arguments[1]).group) {
+        case CallGroup::Transfer:
+        case CallGroup::Socket:
+        case CallGroup::Descriptor:
+            return carry_out_descriptor(call, group);
+        case CallGroup::Open:
+            return open_without_path(call);
+        case CallGroup::Path:
+            return carry_out_path(call);
+        case CallGroup::Wait:
+            return carry_out_wait(call);
+        case CallGroup::Clock:
+            return carry_out_clock(call);
+        case CallGroup::Memory:
+            return carry_out_memory(call);
+        case CallGroup::Aio:
             return on_aio(call);
-        case kMirrorOfFile: {
-            const auto* file = dynamic_cast<RegularFile*>(file_at(call.arguments[0]));
-            return file != nullptr && file->inode()->mirror >= 0 ? file->inode()->mirror : -EBADF;
-        }
-        case kRoomForWrite:
-            return file_at(call.arguments[0]) == nullptr ? 0 : file_at(call.arguments[0])->room();
-        case kBytesOfFiles:
-            return static_cast<long>(files_.bytes_of_files());
-        case SYS_sync:
-        case SYS_syncfs:
+        case CallGroup::Sync:
             call.sync = files_.begin_sync(nullptr);
             return 0;
-        default:
+        case CallGroup::Process:
+            return carry_out_for_process(call);
+        case CallGroup::Absent:
+            return refuse_absent(call);
+        case CallGroup::Unknown:
             break;
     }
-    if (const std::optional<long> result = carry_out_descriptor(call)) return *result;
-    if (const std::optional<long> result = carry_out_wait(call)) return *result;
-    if (const std::optional<long> result = carry_out_path(call)) return *result;
-    if (const std::optional<long> result = carry_out_clock(call)) return *result;
-    return carry_out_for_process(call);
+    return answer_host(call);
+}
+
+long SimLinux::carry_out_memory(SystemCall& call) {
+    if (call.number == SYS_madvise)
+        return ::madvise(call.pointer(0), call.size(1), call.integer(2)) == 0 ? 0 : -errno;
+    if (call.number != SYS_mmap) return mappings_.change(call);
+    if ((call.integer(3) & MAP_ANONYMOUS) != 0) return mappings_.map(call, nullptr);
+    if (file_at(call.arguments[4]) == nullptr) return -EBADF;
+    const auto* file = dynamic_cast<RegularFile*>(file_at(call.arguments[4]));
+    return file == nullptr ? call.not_simulated() : mappings_.map(call, file);
+}
+
+// The calls that Linux does not have.
+long SimLinux::answer_host(SystemCall& call) {
+    const OpenFile* file = file_at(call.arguments[0]);
+    switch (call.number) {
+        case kMirrorOfFile: {
+            const auto* regular = dynamic_cast<const RegularFile*>(file);
+            return regular != nullptr && regular->inode()->mirror >= 0 ? regular->inode()->mirror
+                                                                       : -EBADF;
+        }
+        case kRoomForWrite:
+            return file == nullptr ? 0 : file->room();
+        case kIdentityOfFile:
+            return file == nullptr ? -EBADF : reinterpret_cast<long>(file);
+        case kBytesOfFiles:
+            return static_cast<long>(files_.bytes_of_files());
+        case kUseOfCall:
+            return std::to_underlying(use_of_call(call.arguments[0]));
+        default:
+            return call.not_simulated();
+    }
 }
 
 long SimLinux::end_sync(SystemCall& call) {
@@ -151,6 +154,8 @@ long SimLinux::end_sync(SystemCall& call) {
 // --- Events ---
 
 bool SimLinux::receive(uint32_t from, std::string_view message) {
+    if (message.starts_with(kUdpMessage)) return udp_.receive(from, UdpMessage::of(message));
+    CHECK(message.starts_with(kTcpMessage));
     return tcp_.receive(from, message);
 }
 
@@ -196,9 +201,14 @@ long SimLinux::add(FileRef file, int open_flags, int lowest) {
     return lowest;
 }
 
-long SimLinux::open_in_memory(SystemCall& call) {
+long SimLinux::open_without_path(SystemCall& call) {
     const int options = call.integer(1);
     switch (call.number) {
+        case SYS_socket:
+        case SYS_socketpair:
+            return open_socket(call);
+        case SYS_pipe2:
+            return open_pipe(call);
         case SYS_eventfd2:
             return add(
                 std::make_shared<EventCounter>(host_, static_cast<uint32_t>(call.size(0)), options),
@@ -207,6 +217,9 @@ long SimLinux::open_in_memory(SystemCall& call) {
             if (call.integer(0) >= 0) return call.integer(0);
             return add(std::make_shared<EventCounter>(host_, 0, call.integer(3)), call.integer(3));
         case SYS_timerfd_create: {
+            if (!std::ranges::contains(std::array{CLOCK_REALTIME, CLOCK_MONOTONIC, CLOCK_BOOTTIME},
+                                       call.integer(0)))
+                return -EINVAL;
             const auto ahead = call.integer(0) == CLOCK_REALTIME
                                    ? std::optional(options_.wall_ahead)
                                    : std::nullopt;
@@ -215,7 +228,7 @@ long SimLinux::open_in_memory(SystemCall& call) {
         case SYS_memfd_create:
             return add(std::make_shared<RegularFile>(host_, O_RDWR, files_,
                                                      files_.make_inode(S_IFREG | 0777, true)),
-                       0);
+                       (call.size(1) & MFD_CLOEXEC) != 0 ? O_CLOEXEC : 0);
         default:
             return add(std::make_shared<Epoll>(host_), call.integer(0));
     }
@@ -227,7 +240,9 @@ long SimLinux::add_pair(const std::array<FileRef, 2>& ends, int open_flags, int*
     return std::min(descriptors[1], 0);
 }
 
-long SimLinux::open_pipe(const SystemCall& call) {
+long SimLinux::open_pipe(SystemCall& call) {
+    if ((call.integer(1) & ~(O_NONBLOCK | O_CLOEXEC)) != 0)
+        return call.refuse("a pipe for packets", EINVAL);
     const int options = call.integer(1) & O_NONBLOCK;
     const auto first = std::make_shared<PipeEnd>(host_, O_RDONLY | options, nullptr);
     return add_pair({first, std::make_shared<PipeEnd>(host_, O_WRONLY | options, first.get())},

@@ -1,11 +1,13 @@
 // Linux as one start of a simulated server sees it: descriptors, epoll, timers, sockets, files and
 // folders, addressed by the numbers of their system calls. It never blocks, and knows no threads.
 //
-// Each call is simulated truly, or is harmless, or returns kCallNotSimulated. Only memory is
-// that of the real machine. The descriptors 0 to 2 can be replaced, but not closed.
+// Each call of call_table.h is simulated truly, or is harmless, or gets an error that Linux may
+// give (SystemCall::refuse), or returns kCallNotSimulated. Only memory is that of the real machine.
+// The descriptors 0 to 2 can be replaced, but not closed.
 #pragma once
 
 #include <linux/aio_abi.h>
+#include <sys/resource.h>
 #include <sys/uio.h>
 
 #include <deque>
@@ -17,15 +19,17 @@
 #include <vector>
 
 #include "sim/hosting/linux/event_files.h"
+#include "sim/hosting/linux/file_locks.h"
 #include "sim/hosting/linux/file_system.h"
 #include "sim/hosting/linux/mappings.h"
 #include "sim/hosting/linux/system_call.h"
 #include "sim/hosting/linux/tcp.h"
+#include "sim/hosting/linux/udp.h"
 #include "sim/hosting/linux/unix_socket.h"
 
 namespace wavetank {
 
-class QuerySocket;
+enum class CallGroup : uint8_t;
 
 // "openat"; the number if it has no name.
 std::string name_of_system_call(long number);
@@ -41,7 +45,7 @@ class SimLinux {
     // Returns the result, or a negative errno, or kCallWaits or kCallNotSimulated.
     long call(SystemCall& call);
 
-    // Requires a message that begins with kTcpMessage. Returns true if it has data.
+    // Requires a message that begins with kTcpMessage or kUdpMessage. Returns true if it has data.
     bool receive(uint32_t from, std::string_view message);
     // FileSystem::end_sync has returned this number.
     void on_synced(uint64_t sync, bool fails);
@@ -67,17 +71,19 @@ class SimLinux {
 
     // sim_linux.cc
     long carry_out(SystemCall& call);
+    long carry_out_memory(SystemCall& call);
+    long answer_host(SystemCall& call);
     long end_sync(SystemCall& call);
     OpenFile* file_at(long descriptor) const;
     long add(FileRef file, int open_flags, int lowest = 0);
-    long open_in_memory(SystemCall& call);
+    long open_without_path(SystemCall& call);
     long add_pair(const std::array<FileRef, 2>& ends, int open_flags, int* descriptors);
-    long open_pipe(const SystemCall& call);
+    long open_pipe(SystemCall& call);
 
     // The following files are in calls/.
     //
     // descriptor_calls.cc
-    std::optional<long> carry_out_descriptor(SystemCall& call);
+    long carry_out_descriptor(SystemCall& call, CallGroup group);
     long on_descriptor(SystemCall& call, OpenFile& file);
     long transfer(SystemCall& call, OpenFile& file);
     struct Transfer {
@@ -86,29 +92,45 @@ class SimLinux {
         int64_t at = -1;
         int flags = 0;  // MSG_*
         bool syncs = false;
-        std::string_view receiver = {};  // the address of a datagram
+        std::string_view receiver = {};   // the address of a datagram
+        std::string_view ancillary = {};  // of sendmsg
+        PassedFiles* files = nullptr;     // as in OpenFile::Transfer
     };
     long transfer(SystemCall& call, OpenFile& file, const Transfer& how);
     long copy_between(SystemCall& call, OpenFile& first);
     long unless_blocking(SystemCall& call, OpenFile& file, Duration timeout, long result);
     long control(SystemCall& call, OpenFile& file);
     long control_device(SystemCall& call, OpenFile& file);
+    void close(uint32_t process, int descriptor);
     long duplicate(const SystemCall& call);
 
     // socket_calls.cc
     long open_socket(SystemCall& call);
     long on_socket(SystemCall& call, OpenFile& file);
-    long use_unix_address(SystemCall& call, UnixSocket& socket);
+    template <class Socket>
+    long open_unix_socket(SystemCall& call);
+    struct UnixAddress {
+        std::string key = {};   // in UnixSocket::Table
+        std::string name = {};  // as getsockname shows it
+        long error = 0;
+    };
+    // For bind, it creates the file.
+    UnixAddress find_unix_address(SystemCall& call, std::string_view raw, const AnySocket& socket);
+    template <class Socket>
+    long use_unix_address(SystemCall& call, Socket& socket);
+    long take_passed_files(std::string_view ancillary, PassedFiles& files);
+    void give_passed_files(const PassedFiles& files, msghdr& message, std::size_t room, int flags);
     long transfer_on_socket(SystemCall& call, OpenFile& file, Transfer how);
-    long transfer_datagram(SystemCall& call, QuerySocket& socket, const Transfer& how);
-    long send_first_message(SystemCall& call, OpenFile& file);
+    long transfer_datagram(SystemCall& call, DatagramSocket& socket, const Transfer& how);
+    long send_datagram(SystemCall& call, DatagramSocket& socket, const Transfer& how);
+    long transfer_messages(SystemCall& call, OpenFile& file);
 
     // waiting_calls.cc
     long wait_at_most(SystemCall& call, const void* object, std::optional<Duration> timeout);
     long on_epoll(SystemCall& call, OpenFile& file);
     long poll(SystemCall& call, std::optional<Duration> timeout);
     long select(SystemCall& call, std::optional<Duration> timeout);
-    std::optional<long> carry_out_wait(SystemCall& call);
+    long carry_out_wait(SystemCall& call);
 
     // path_walk.cc
     struct Place {
@@ -138,9 +160,10 @@ class SimLinux {
     std::string target_of_descriptor(int descriptor) const;
 
     // path_calls.cc
-    std::optional<long> carry_out_path(SystemCall& call);
+    long carry_out_path(SystemCall& call);
     long on_inode(SystemCall& call, Inode& inode, std::size_t argument);
     long on_path(SystemCall& call, int folder, std::size_t path);
+    void set_times(Inode& inode, const timespec* times);
     long make_name(SystemCall& call);
     long open(SystemCall& call);
     long open_nameless(SystemCall& call);
@@ -164,20 +187,26 @@ class SimLinux {
 
     // clock_calls.cc
     std::optional<Instant> time_on(int clock);
-    std::optional<long> carry_out_clock(SystemCall& call);
+    long carry_out_clock(SystemCall& call);
 
     // process_queries.cc
     long carry_out_for_process(SystemCall& call);
+    long on_limit(SystemCall& call);
 
     LinuxHost& host_;
     FileSystem& files_;
     const LinuxOptions& options_ = files_.options();
     Tcp tcp_;
+    Udp udp_;
+    FileLocks locks_{host_};
     Mappings mappings_;
     std::vector<TimerFile*> timers_;
     Duration wall_step_;  // as on_time has last seen it; sleepers on the wall clock wait for this
     InodeRef working_folder_;
     mode_t umask_ = 022;
+    // These two are only read back. Their first key is SystemCall::process.
+    std::map<std::pair<uint32_t, int>, rlimit> limits_;  // by resource
+    std::map<std::pair<uint32_t, int>, int> niceness_;   // by thread; zero: the process
     std::map<uint64_t, long> ended_syncs_;  // with results that no call has returned yet
     std::list<AioContext> aio_contexts_;
     UnixSocket::Table unix_sockets_{options_.process()};

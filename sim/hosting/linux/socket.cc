@@ -63,10 +63,14 @@ long TcpSocket::control(SystemCall& call) {
             if (value_in<sa_family_t>(raw) == AF_UNSPEC)
                 return call.not_simulated("uses an address without a family");
             if (value_in<sa_family_t>(raw) != family()) return -EAFNOSUPPORT;
-            const std::optional<TcpAddress> address = address_in(raw, family());
+            std::optional<TcpAddress> address = address_in(raw, family());
             if (!address)
                 return call.not_simulated(
                     fmt::format("uses an address of IPv6{}", kAddressesOfServers));
+            if (address->ip == TcpAddress::kLoopbackOfIpv6) {
+                names_ipv6_loopback_ = true;
+                address->ip = TcpAddress::kLoopback;
+            }
             return call.number == SYS_bind ? bind(*address) : connect(call, *address);
         }
         case SYS_listen:
@@ -78,8 +82,13 @@ long TcpSocket::control(SystemCall& call) {
     }
 }
 
-long TcpSocket::bind(TcpAddress address) {
-    if (local_.port != 0) return -EINVAL;
+std::string TcpSocket::name_of(TcpAddress address) const {
+    if (names_ipv6_loopback_ && address.ip == TcpAddress::kLoopback)
+        address.ip = TcpAddress::kLoopbackOfIpv6;
+    return raw_address(address, family());
+}
+
+bool TcpSocket::is_in_use(TcpAddress address) const {
     for (const Tcp::Listener* each : tcp_.listeners()) {
         const auto& other = static_cast<const TcpSocket&>(*each->socket);
         const auto in_both = [&](int level, int name) {
@@ -91,16 +100,26 @@ long TcpSocket::bind(TcpAddress address) {
         const bool is_apart = family() != other.family() &&
                               (in_both(IPPROTO_IPV6, IPV6_V6ONLY) > 0 ||
                                (family() == AF_INET6 ? address : each->address).ip != 0);
-        if (overlaps && !is_apart && in_both(SOL_SOCKET, SO_REUSEPORT) < 2) return -EADDRINUSE;
+        if (overlaps && !is_apart && in_both(SOL_SOCKET, SO_REUSEPORT) < 2) return true;
     }
+    return false;
+}
+
+long TcpSocket::bind(TcpAddress address) {
+    if (local_.port != 0) return -EINVAL;
+    if (tcp_.is_of_other_machine(address.ip)) return -EADDRNOTAVAIL;
+    if (is_in_use(address)) return -EADDRINUSE;
     local_ = {address.ip, address.port != 0 ? address.port : tcp_.free_port()};
     return 0;
 }
 
 long TcpSocket::listen() {
     if (end_ != nullptr) return -EINVAL;
+    if (listener_) return 0;
+    if (is_in_use(local_)) return -EADDRINUSE;
     if (local_.port == 0) local_.port = tcp_.free_port();
-    if (!listener_) tcp_.listen(listener_.emplace(Tcp::Listener{this, local_, settings()}));
+    const bool is_only_for_ipv6 = option(IPPROTO_IPV6, IPV6_V6ONLY) != 0;
+    tcp_.listen(listener_.emplace(Tcp::Listener{this, local_, settings(), is_only_for_ipv6}));
     return 0;
 }
 
@@ -138,6 +157,7 @@ long TcpSocket::accept(int open_flags, std::shared_ptr<AnySocket>& accepted) {
     const auto socket =
         std::make_shared<TcpSocket>(host_, tcp_, family(), SOCK_STREAM | open_flags);
     socket->inherit_options(*this);
+    socket->names_ipv6_loopback_ = names_ipv6_loopback_;
     socket->attach(std::move(listener_->backlog.front()));
     listener_->backlog.pop_front();
     accepted = socket;

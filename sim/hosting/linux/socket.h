@@ -25,16 +25,16 @@ class TcpSocket final : public AnySocket {
     long room() const override;
     long unsent() const { return end_ == nullptr ? 0 : end_->unacknowledged.size(); }
     long accept(int open_flags, std::shared_ptr<AnySocket>& accepted) override;
-    std::string own_name() const override { return raw_address(local_, family()); }
-    std::string peer_name() const override {
-        return end_ == nullptr ? "" : raw_address(end_->remote, family());
-    }
+    std::string own_name() const override { return name_of(local_); }
+    std::string peer_name() const override { return end_ == nullptr ? "" : name_of(end_->remote); }
     bool is_connected() const override {
         return end_ != nullptr && !end_->is_connecting() && !end_->is_broken();
     }
 
  private:
     long bind(TcpAddress address);
+    bool is_in_use(TcpAddress address) const;
+    std::string name_of(TcpAddress address) const;
     long listen();
     long connect(SystemCall& call, TcpAddress address);
     long shut_down(int how);
@@ -46,8 +46,9 @@ class TcpSocket final : public AnySocket {
     Tcp::Settings settings() const;
 
     Tcp& tcp_;
-    TcpAddress local_;
-    std::optional<Tcp::Listener> listener_;
+    TcpAddress local_;                       // without a port, it is not bound
+    bool names_ipv6_loopback_ = false;       // it was given "::1", which TCP takes for 127.0.0.1
+    std::optional<Tcp::Listener> listener_;  // it never has both this and an end
     Tcp::EndRef end_;
     bool connects_ = false;  // no connect has returned its end yet
 };

@@ -17,13 +17,20 @@ class OpenFile;
 inline constexpr long kCallWaits = -5000;
 inline constexpr long kCallNotSimulated = -5001;
 
-// These two are no calls of Linux. Their argument is a descriptor, and they change nothing.
-// Returns the real descriptor through which its file is mapped (Inode::mirror), or -EBADF.
+// The following are no calls of Linux, and change nothing.
+// Returns the real descriptor through which the file of this descriptor is mapped (Inode::mirror),
+// or -EBADF.
 inline constexpr long kMirrorOfFile = -10;
 // Returns how many bytes a write to this connection or pipe would take at once; otherwise zero.
 inline constexpr long kRoomForWrite = -11;
 // Returns FileSystem::bytes_of_files.
 inline constexpr long kBytesOfFiles = -12;
+// Returns a key that this descriptor shares with its copies, or -EBADF. It is an address, so its
+// value must not change the run.
+inline constexpr long kIdentityOfFile = -13;
+// Returns what call_table.h says about the call with this number, for a kit that cannot include it.
+inline constexpr long kUseOfCall = -14;
+enum class UseOfCall : uint8_t { Other, OnOneDescriptor, OnNoFile };
 
 // A call that waits is made again with the same object, which has its progress. That object owns
 // nothing meanwhile, so a crash may abandon it.
@@ -43,9 +50,10 @@ struct SystemCall {
     std::string deed = {};
 
     bool has_waited = false;
-    OpenFile* file = nullptr;  // stays open while the call waits, as in Linux
-    long done = 0;             // bytes
-    uint64_t sync = 0;         // the sync that ends the call
+    bool is_of_datagram = false;  // then EPIPE comes without SIGPIPE
+    OpenFile* file = nullptr;     // stays open while the call waits, as in Linux
+    long done = 0;                // bytes, or messages
+    uint64_t sync = 0;            // the sync that ends the call
 
     int integer(std::size_t i) const { return static_cast<int>(arguments[i]); }
     std::size_t size(std::size_t i) const { return static_cast<std::size_t>(arguments[i]); }
@@ -146,6 +154,9 @@ inline constexpr uint32_t kSimulatedUser = 1000;
 
 inline timespec timespec_of(Duration span) {
     return {span.nanos / seconds(1).nanos, span.nanos % seconds(1).nanos};
+}
+inline bool is_valid(const timespec& span) {
+    return span.tv_sec >= 0 && span.tv_nsec >= 0 && span.tv_nsec < seconds(1).nanos;
 }
 // No run lasts longer than the limit, and sums with it do not overflow.
 inline Duration duration_of(const timespec& span) {

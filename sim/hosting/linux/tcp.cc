@@ -82,7 +82,7 @@ uint32_t Tcp::End::events() const {
 // --- Addresses ---
 
 uint16_t Tcp::free_port() {
-    return static_cast<uint16_t>(32768 + ++directory_.ports % 28000);
+    return static_cast<uint16_t>(32768 + ++directory_.ports % kFreePorts);
 }
 
 void Tcp::listen(Listener& listener) {
@@ -117,6 +117,7 @@ uint32_t TcpDirectory::machine_at(TcpAddress address, const Owners& owners, uint
 Tcp::Listener* Tcp::listener_at(TcpAddress address) const {
     Listener* best = nullptr;
     for (Listener* each : listeners_) {
+        if (each->is_only_for_ipv6 && !address.is_local()) continue;
         if (each->address == address) return each;
         const bool is_other_loopback =
             each->address.ip != 0 && each->address.is_local() && address.is_local();

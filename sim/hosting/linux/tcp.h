@@ -32,10 +32,11 @@ struct TcpDirectory {
     // The machines that have ever used each address. A crash removes nothing.
     using Owners = std::map<TcpAddress, std::set<uint32_t>>;
 
-    uint32_t servers = 0;  // their ids are 1 to this
-    Owners listeners;      // without the command machine, which only its own address reaches
-    int64_t ends = 0;      // of connections, so far
-    uint32_t ports = 0;    // that were given out
+    uint32_t servers = 0;   // their ids are 1 to this
+    Owners listeners;       // without the command machine, which only its own address reaches
+    Owners receivers = {};  // the same for UDP
+    int64_t ends = 0;       // of connections, so far
+    uint32_t ports = 0;     // that were given out
     std::map<uint32_t, std::vector<TcpOrphan>> orphans = {};  // for the next start of each server
     bool has_command_machine = false;  // from the construction of its SimLinux on
 
@@ -127,6 +128,7 @@ class Tcp {
         OpenFile* socket;
         TcpAddress address;
         Settings settings = {};
+        bool is_only_for_ipv6 = false;  // so only "::1" reaches it
         std::deque<EndRef> backlog = {};
     };
     // What happened on the connections with other servers in one event. Those with the command
@@ -144,7 +146,11 @@ class Tcp {
 
     const LinuxOptions& options() const { return options_; }
     uint32_t servers() const { return directory_.servers; }
+    static constexpr int kFreePorts = 28000;  // free_port gives them out in turn
     uint16_t free_port();
+    bool is_of_other_machine(uint32_t ip) const {
+        return directory_.machine_with(ip) != 0 && ip != TcpAddress::kServers + options_.server;
+    }
     uint32_t own_ip_towards(TcpAddress peer) const {
         return peer.is_local() ? TcpAddress::kLoopback : TcpAddress::kServers + options_.server;
     }

@@ -44,7 +44,28 @@ std::string_view first_text(std::string_view data) {
     return {};
 }
 
+std::string words_of_data(std::string_view data, std::string described) {
+    if (!described.empty()) return described;
+    const std::string_view text = first_text(data);
+    return counted(data.size(), "byte", "bytes") +
+           (text.empty() ? "" : fmt::format(" with '{}'", text));
+}
+
 }  // namespace
+
+std::string UdpMessage::bytes() const {
+    std::string message(1, kUdpMessage);
+    for (const int64_t number : {flags, from.packed(), to.packed()}) append_varint(message, number);
+    return message.append(data);
+}
+
+UdpMessage UdpMessage::of(std::string_view message) {
+    message.remove_prefix(1);
+    const int64_t flags = take_varint(message);
+    const TcpAddress from = TcpAddress::of(take_varint(message));
+    const TcpAddress to = TcpAddress::of(take_varint(message));
+    return {from, to, flags, message};
+}
 
 void TcpSegment::append_to(std::string& message) const {
     for (const auto field : kHeaderFields) append_varint(message, this->*field);
@@ -62,6 +83,7 @@ TcpSegment TcpSegment::take_from(std::string_view& rest) {
 }
 
 bool has_only_acknowledgements(std::string_view message) {
+    if (message.starts_with(kUdpMessage)) return UdpMessage::of(message).has(UdpMessage::Refusal);
     for (std::string_view rest = message.substr(1); !rest.empty();) {
         if (!TcpSegment::take_from(rest).is_bare_acknowledgement()) return false;
     }
@@ -70,6 +92,7 @@ bool has_only_acknowledgements(std::string_view message) {
 
 std::string without_connections(std::string_view message,
                                 const std::function<bool(int64_t end)>& is_cut) {
+    if (message.starts_with(kUdpMessage)) return std::string(message);
     std::string left(1, kTcpMessage);
     for (std::string_view rest = message.substr(1); !rest.empty();) {
         const TcpSegment segment = TcpSegment::take_from(rest);
@@ -78,8 +101,16 @@ std::string without_connections(std::string_view message,
     return left.size() > 1 ? left : "";
 }
 
-std::string words_of_tcp(std::string_view message,
-                         const std::function<std::string(std::string_view)>& describe) {
+std::string words_of_sockets(std::string_view message,
+                             const std::function<std::string(std::string_view)>& describe) {
+    if (message.starts_with(kUdpMessage)) {
+        const UdpMessage udp = UdpMessage::of(message);
+        if (udp.has(UdpMessage::Refusal))
+            return fmt::format("refuses a datagram to port {}", udp.from.port);
+        return fmt::format("{} by UDP to port {}",
+                           words_of_data(udp.data, udp.data.empty() ? "" : describe(udp.data)),
+                           udp.to.port);
+    }
     std::vector<std::string> parts;
     for (std::string_view rest = message.substr(1); !rest.empty();) {
         const TcpSegment segment = TcpSegment::take_from(rest);
@@ -87,12 +118,8 @@ std::string words_of_tcp(std::string_view message,
             parts.push_back(fmt::format("connects to port {}", TcpAddress::of(segment.sent).port));
         }
         if (!segment.data.empty()) {
-            std::string words = segment.has(TcpSegment::BeginsWrite) ? describe(segment.data) : "";
-            if (words.empty()) {
-                const std::string_view text = first_text(segment.data);
-                words = counted(segment.data.size(), "byte", "bytes");
-                if (!text.empty()) words += fmt::format(" with '{}'", text);
-            }
+            const std::string words = words_of_data(
+                segment.data, segment.has(TcpSegment::BeginsWrite) ? describe(segment.data) : "");
             parts.push_back(words + (segment.has(TcpSegment::Retransmitted) ? " (again)" : ""));
         }
         if (segment.has(TcpSegment::Fin)) parts.emplace_back("closes a connection");

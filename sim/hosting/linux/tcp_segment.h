@@ -1,5 +1,8 @@
-// The messages that carry simulated TCP. A message is the byte kTcpMessage, and then segments. A
-// segment is the numbers of its header and the size of its data, each as a varint, and the data.
+// The messages that carry simulated TCP and UDP. Each number is a varint.
+//
+// TCP: the byte kTcpMessage, and then segments. A segment is the numbers of its header, the size of
+// its data, and the data.
+// UDP: the byte kUdpMessage, the flags, the packed addresses of sender and receiver, and the data.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +15,7 @@ namespace wavetank {
 
 // Any other message of a server with its own sockets begins with another byte.
 inline constexpr char kTcpMessage = 1;
+inline constexpr char kUdpMessage = 2;
 
 struct TcpAddress {
     uint32_t ip = 0;  // zero: any
@@ -20,7 +24,8 @@ struct TcpAddress {
 
     static constexpr uint32_t kLoopback = 0x7f000001;
     static constexpr uint32_t kServers = 0x0a000000;  // server 2 has 10.0.0.2
-    bool is_local() const { return ip == 0 || ip >> 24 == kLoopback >> 24; }
+    static constexpr uint32_t kLoopbackOfIpv6 = 1;    // "::1"; no machine has 0.0.0.1
+    bool is_local() const { return ip <= kLoopbackOfIpv6 || ip >> 24 == kLoopback >> 24; }
     int64_t packed() const { return int64_t{ip} << 16 | port; }
     static TcpAddress of(int64_t packed) {
         return {static_cast<uint32_t>(packed >> 16), static_cast<uint16_t>(packed)};
@@ -54,13 +59,30 @@ struct TcpSegment {
     static TcpSegment take_from(std::string_view& rest);
 };
 
+struct UdpMessage {
+    enum Flag : int64_t {
+        Refusal = 1,       // ICMP's "port unreachable": nobody has the address `from`
+        WantsRefusal = 2,  // the sender is connected; Linux tells no other socket of a refusal
+    };
+    TcpAddress from;
+    TcpAddress to;
+    int64_t flags = 0;
+    std::string_view data = {};
+
+    bool has(Flag flag) const { return (flags & flag) != 0; }
+    std::string bytes() const;
+    // Requires a message that begins with kUdpMessage, and outlives the result.
+    static UdpMessage of(std::string_view message);
+};
+
+// The following functions take both kinds of message.
 bool has_only_acknowledgements(std::string_view message);
 // The message without the segments whose sending end is cut; empty if none is left.
 std::string without_connections(std::string_view message,
                                 const std::function<bool(int64_t end)>& is_cut);
 // "connects to port 7000", "AppendEntries{Term:4}", "120 bytes". Empty if the message has only
 // acknowledgements. `describe` may have words for the data of a write.
-std::string words_of_tcp(std::string_view message,
-                         const std::function<std::string(std::string_view)>& describe);
+std::string words_of_sockets(std::string_view message,
+                             const std::function<std::string(std::string_view)>& describe);
 
 }  // namespace wavetank

@@ -2,6 +2,8 @@
 
 #include <sys/syscall.h>
 
+#include "core/base/check.h"
+
 namespace wavetank {
 
 UnixSocket::UnixSocket(LinuxHost& host, int type, Table& table)
@@ -32,12 +34,18 @@ void UnixSocket::bind(const std::string& key, std::string_view name) {
     table_.bound[key] = this;
 }
 
+// Each type of socket has its own abstract names, but they share the files.
+long UnixSocket::Table::error_of_key(const std::string& key, const AnySocket& caller) const {
+    const auto found = bound.find(key);
+    if (found == bound.end()) return -ECONNREFUSED;
+    return found->second->has_datagrams() == caller.has_datagrams() ? 0 : -EPROTOTYPE;
+}
+
 long UnixSocket::connect(const std::string& key) {
-    const auto found = table_.bound.find(key);
-    if (found == table_.bound.end() || !found->second->listens_ || found->second->stops_reading_)
-        return -ECONNREFUSED;
+    if (const long error = table_.error_of_key(key, *this)) return error;
+    auto& listener = static_cast<UnixSocket&>(*table_.bound.at(key));
+    if (!listener.listens_ || listener.stops_reading_) return -ECONNREFUSED;
     if (is_connected() || listens_) return listens_ ? -EINVAL : -EISCONN;
-    UnixSocket& listener = *found->second;
     const auto& other =
         listener.backlog_.emplace_back(std::make_shared<UnixSocket>(host_, SOCK_STREAM, table_));
     other->name_ = listener.name_;
@@ -60,8 +68,18 @@ long UnixSocket::read(std::span<char> to, Transfer how) {
     if (received_.size() == 0 && std::exchange(was_reset_, false)) return -ECONNRESET;
     if (received_.size() == 0) return stops_reading_ ? 0 : -EAGAIN;
     const bool was_full = peer_ != nullptr && peer_->room() == 0;
-    const long count = received_.take(to, how.peeks);
+    // A read ends with the first write that has brought files.
+    const int64_t most = parcels_.empty() ? received_.size() : parcels_.front().end - taken_bytes_;
+    CHECK(most > 0);
+    const long count =
+        received_.take(to.first(std::min(to.size(), static_cast<std::size_t>(most))), how.peeks);
     if (was_full) peer_->notify(EPOLLOUT);
+    if (!parcels_.empty() && taken_bytes_ + count > parcels_.front().begin) {
+        const PassedFiles files = parcels_.front().files;
+        if (how.files != nullptr) *how.files = files;
+        if (!how.peeks) parcels_.pop_front();
+    }
+    if (!how.peeks) taken_bytes_ += count;
     return count;
 }
 
@@ -70,11 +88,16 @@ long UnixSocket::room() const {
     return std::max<long>(buffer_bytes(SO_SNDBUF) - peer_->received_.size(), 0);
 }
 
-long UnixSocket::write(std::string_view bytes, Transfer) {
+long UnixSocket::write(std::string_view bytes, Transfer how) {
     if (!is_connected()) return -ENOTCONN;
     if (stops_writing_ || peer_->stops_reading_) return -EPIPE;
     bytes = bytes.substr(0, static_cast<std::size_t>(room()));
     if (bytes.empty()) return -EAGAIN;
+    if (how.files != nullptr && !how.files->empty()) {
+        const int64_t begin = peer_->taken_bytes_ + peer_->received_.size();
+        peer_->parcels_.push_back(
+            {begin, begin + std::ssize(bytes), std::exchange(*how.files, {})});
+    }
     peer_->received_.push(bytes);
     peer_->notify(EPOLLIN);
     return std::ssize(bytes);

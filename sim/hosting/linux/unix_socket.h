@@ -10,12 +10,19 @@
 
 namespace wavetank {
 
+class UnixDatagramSocket;
+
 class UnixSocket final : public AnySocket {
  public:
+    // The Unix sockets of a machine.
     struct Table {
-        int process;
-        std::map<std::string, UnixSocket*> bound =
+        int process;  // for SO_PEERCRED
+        std::map<std::string, AnySocket*> bound =
             {};  // a key stands for a file or an abstract name
+        std::vector<UnixDatagramSocket*> for_datagrams = {};  // all, also those without a name
+
+        // Zero if a socket of the caller's type has the key, or else a negative errno.
+        long error_of_key(const std::string& key, const AnySocket& caller) const;
     };
     UnixSocket(LinuxHost& host, int type, Table& table);
     ~UnixSocket() override;
@@ -28,7 +35,7 @@ class UnixSocket final : public AnySocket {
     bool is_bound() const { return name_.size() > sizeof(sa_family_t); }
 
     long read(std::span<char> to, Transfer how) override;
-    long write(std::string_view bytes, Transfer) override;
+    long write(std::string_view bytes, Transfer how) override;
     long control(SystemCall& call) override;
     uint32_t events() const override;
     long unread() const override { return listens_ ? -EINVAL : received_.size(); }
@@ -47,6 +54,13 @@ class UnixSocket final : public AnySocket {
     std::string peer_name_;
     UnixSocket* peer_ = nullptr;
     ByteQueue received_;
+    int64_t taken_bytes_ = 0;  // so far; the position of `received_` in the stream
+    struct Parcel {
+        int64_t begin;  // these two: of the write that has brought the files, in the stream
+        int64_t end;
+        PassedFiles files;
+    };
+    std::deque<Parcel> parcels_;  // in their order; each lies within `received_`
     bool stops_reading_ = false;
     bool stops_writing_ = false;
     bool was_reset_ = false;  // the peer has closed without reading everything

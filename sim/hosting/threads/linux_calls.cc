@@ -109,6 +109,10 @@ long perform(long number, const CallArguments& arguments) {
         const SystemCallTrap trap(false);
         const int error_number = errno;
         const long result = port.call(call);
+        if (result != kCallNotSimulated && !call.deed.empty() && AdapterCall::refusal.empty())
+            AdapterCall::refusal = fmt::format(
+                "a server has asked for {}, which is not simulated, and has got an error",
+                call.deed);
         errno = error_number;
         return result;
     };
@@ -571,6 +575,7 @@ void reset_linux_calls() {
     });
     for (FILE* stream : {stdin, stdout, stderr}) std::clearerr(stream);
     has_loaded_code = false;
+    AdapterCall::refusal.clear();
     reset_signals();
 }
 

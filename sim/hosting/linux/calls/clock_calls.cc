@@ -25,14 +25,14 @@ std::optional<Instant> SimLinux::time_on(int clock) {
     }
 }
 
-std::optional<long> SimLinux::carry_out_clock(SystemCall& call) {
+long SimLinux::carry_out_clock(SystemCall& call) {
     const bool sleeps = call.number == SYS_clock_nanosleep;
-    if (!sleeps && call.number != SYS_clock_gettime && call.number != SYS_gettimeofday)
-        return std::nullopt;
     const std::optional<Instant> time =
         time_on(call.number == SYS_gettimeofday ? CLOCK_REALTIME : call.integer(0));
+    if (!time && call.integer(0) > CLOCK_TAI) return -EINVAL;
     if (!time) return call.not_simulated("uses a clock of processor time");
     if (sleeps) {
+        if (!is_valid(*call.pointer<timespec>(2))) return -EINVAL;
         const Duration value = duration_of(*call.pointer<timespec>(2));
         if ((call.integer(1) & TIMER_ABSTIME) == 0) return wait_at_most(call, nullptr, value);
         const Duration left = Instant{} + value - *time;

@@ -1,5 +1,6 @@
 // The calls whose first argument is a descriptor. Here a file's "not now" becomes a wait.
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <linux/fs.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
@@ -8,8 +9,8 @@
 
 #include <climits>
 
+#include "sim/hosting/linux/call_table.h"
 #include "sim/hosting/linux/event_files.h"
-#include "sim/hosting/linux/query_socket.h"
 #include "sim/hosting/linux/sim_linux.h"
 #include "sim/hosting/linux/socket.h"
 
@@ -19,31 +20,6 @@ namespace {
 #ifndef SYS_dup2
 constexpr long SYS_dup2 = -1;  // NOLINT(readability-identifier-naming)
 #endif
-
-enum class OnDescriptor : uint8_t { No, Transfer, Socket, Other };
-
-OnDescriptor kind_of_call(long number) {
-    // clang-format off
-    switch (number) {
-        case SYS_read: case SYS_write: case SYS_readv: case SYS_writev: case SYS_pread64:
-        case SYS_pwrite64: case SYS_preadv: case SYS_pwritev: case SYS_preadv2: case SYS_pwritev2:
-        case SYS_recvfrom: case SYS_sendto: case SYS_recvmsg: case SYS_sendmsg:
-            return OnDescriptor::Transfer;
-        case SYS_bind: case SYS_listen: case SYS_accept4: case SYS_connect: case SYS_shutdown:
-        case SYS_getsockname: case SYS_getpeername: case SYS_setsockopt: case SYS_getsockopt:
-            return OnDescriptor::Socket;
-        case SYS_close: case SYS_dup2: case SYS_dup3: case SYS_fcntl: case SYS_ioctl: case SYS_fstat:
-        case SYS_lseek: case SYS_ftruncate: case SYS_fallocate: case SYS_fsync: case SYS_getdents64:
-        case SYS_flock: case SYS_fadvise64: case SYS_readahead: case SYS_sync_file_range:
-        case SYS_fchmod: case SYS_fchown: case SYS_fchdir: case SYS_fstatfs: case SYS_sendfile:
-        case SYS_copy_file_range: case SYS_epoll_ctl: case SYS_epoll_pwait: case SYS_epoll_pwait2:
-        case SYS_timerfd_settime: case SYS_timerfd_gettime: case SYS_sendmmsg:
-            return OnDescriptor::Other;
-        default:
-            return OnDescriptor::No;
-    }
-    // clang-format on
-}
 
 bool allows(const OpenFile& file, bool writes) {
     return (file.flags & O_PATH) == 0 && (file.flags & O_ACCMODE) != (writes ? O_RDONLY : O_WRONLY);
@@ -78,14 +54,12 @@ long move_bytes(OpenFile& file, bool writes, std::span<const iovec> parts, std::
 
 }  // namespace
 
-std::optional<long> SimLinux::carry_out_descriptor(SystemCall& call) {
-    const OnDescriptor kind = kind_of_call(call.number);
-    if (kind == OnDescriptor::No) return std::nullopt;
+long SimLinux::carry_out_descriptor(SystemCall& call, CallGroup group) {
     if (!call.has_waited) call.file = file_at(call.arguments[0]);
     if (call.file == nullptr) return -EBADF;
-    const long result = kind == OnDescriptor::Transfer ? transfer(call, *call.file)
-                        : kind == OnDescriptor::Socket ? on_socket(call, *call.file)
-                                                       : on_descriptor(call, *call.file);
+    const long result = group == CallGroup::Transfer ? transfer(call, *call.file)
+                        : group == CallGroup::Socket ? on_socket(call, *call.file)
+                                                     : on_descriptor(call, *call.file);
     if (result == kCallWaits && !call.has_waited) {
         files_of_waiting_[&call] = descriptors_[static_cast<uint32_t>(call.integer(0))].file;
     }
@@ -95,8 +69,12 @@ std::optional<long> SimLinux::carry_out_descriptor(SystemCall& call) {
 long SimLinux::on_descriptor(SystemCall& call, OpenFile& file) {
     switch (call.number) {
         case SYS_close:
-            if (call.integer(0) > STDERR_FILENO)
-                descriptors_[static_cast<uint32_t>(call.integer(0))] = {};
+            if (call.integer(0) > STDERR_FILENO) close(call.process, call.integer(0));
+            return 0;
+        case SYS_flock:
+            return (file.flags & O_PATH) != 0 ? -EBADF : locks_.by_flock(call, file);
+        case SYS_syncfs:
+            call.sync = files_.begin_sync(nullptr);
             return 0;
         case SYS_dup2:
         case SYS_dup3:
@@ -117,8 +95,6 @@ long SimLinux::on_descriptor(SystemCall& call, OpenFile& file) {
                 call, regular != nullptr ? *regular->inode() : *files_.make_inode(S_IFIFO, true),
                 1);
         }
-        case SYS_sendmmsg:
-            return send_first_message(call, file);
         case SYS_sendfile:
         case SYS_copy_file_range:
             return copy_between(call, file);
@@ -160,8 +136,12 @@ long SimLinux::transfer(SystemCall& call, OpenFile& file) {
         const bool has_options = is_one_of({SYS_preadv2, SYS_pwritev2});
         how.at = call.arguments[3];
         if (how.at < (has_options ? -1 : 0)) return -EINVAL;
-        if (has_options && (call.integer(5) & RWF_APPEND) != 0) return call.not_simulated();
-        how.syncs = has_options && (call.integer(5) & (RWF_DSYNC | RWF_SYNC)) != 0;
+        const int options = has_options ? call.integer(5) : 0;
+        if ((options & ~(RWF_DSYNC | RWF_SYNC | RWF_NOWAIT | RWF_HIPRI)) != 0)
+            return call.refuse(fmt::format("the flags {:#x} of a read or write", options),
+                               EOPNOTSUPP);
+        how.syncs = (options & (RWF_DSYNC | RWF_SYNC)) != 0;
+        if ((options & RWF_NOWAIT) != 0) how.flags = MSG_DONTWAIT;
     }
     return transfer(call, file, how);
 }
@@ -169,7 +149,8 @@ long SimLinux::transfer(SystemCall& call, OpenFile& file) {
 long SimLinux::transfer(SystemCall& call, OpenFile& file, const Transfer& how) {
     if (how.at >= 0 && !file.has_positions()) return -ESPIPE;
     if (!allows(file, how.writes)) return -EBADF;
-    if (file.has_datagrams()) return transfer_datagram(call, static_cast<QuerySocket&>(file), how);
+    if (file.has_datagrams())
+        return transfer_datagram(call, static_cast<DatagramSocket&>(file), how);
     long size = 0;
     for (const iovec& part : how.parts) {
         const bool is_aligned =
@@ -182,11 +163,12 @@ long SimLinux::transfer(SystemCall& call, OpenFile& file, const Transfer& how) {
     long count = 0;
     while (call.done < size) {
         count = move_bytes(file, how.writes, how.parts, static_cast<std::size_t>(call.done),
-                           {peeks, how.at});
+                           {peeks, how.at, how.files});
         if (peeks && wants_all && count > 0 && count < size && (file.events() & EPOLLRDHUP) == 0)
             count = -EAGAIN;
         if (count > 0) call.done += count;
-        if (count <= 0 || !wants_all || peeks) break;
+        if (count <= 0 || !wants_all || peeks || (how.files != nullptr && !how.files->empty()))
+            break;
     }
     if (how.writes && call.done > 0 && (how.syncs || (file.flags & O_DSYNC) != 0)) {
         auto* regular = dynamic_cast<RegularFile*>(&file);
@@ -229,11 +211,17 @@ long SimLinux::copy_between(SystemCall& call, OpenFile& first) {
 
 // --- Others ---
 
+void SimLinux::close(uint32_t process, int descriptor) {
+    Descriptor& closed = descriptors_[static_cast<uint32_t>(descriptor)];
+    if ((closed.file->flags & O_PATH) == 0) locks_.on_close(process, *closed.file);
+    closed = {};
+}
+
 long SimLinux::duplicate(const SystemCall& call) {
     const int target = call.integer(1);
     if (target == call.integer(0)) return call.number == SYS_dup2 ? target : -EINVAL;
     if (target < 0 || target >= kDescriptorsMax) return -EBADF;
-    if (file_at(target) != nullptr) descriptors_[static_cast<std::size_t>(target)] = {};
+    if (file_at(target) != nullptr) close(call.process, target);
     return add(descriptors_[static_cast<uint32_t>(call.integer(0))].file,
                call.number == SYS_dup3 ? call.integer(2) : 0, target);
 }
@@ -255,10 +243,15 @@ long SimLinux::control(SystemCall& call, OpenFile& file) {
         case F_GETFL:
             return file.flags;
         case F_SETFL:
+            if ((call.integer(2) & O_ASYNC) != 0 && !file.has_positions())
+                return call.not_simulated("asks for SIGIO, with O_ASYNC");
             file.flags = (file.flags & ~kChangeable) | (call.integer(2) & kChangeable);
             return 0;
         case F_GETPIPE_SZ:
-            return S_ISFIFO(file.status().st_mode) ? kPipeBytes : -EBADF;
+        case F_SETPIPE_SZ:  // Linux may give more than it is asked for
+            if (!S_ISFIFO(file.status().st_mode)) return -EBADF;
+            if (call.integer(1) == F_GETPIPE_SZ || call.integer(2) <= kPipeBytes) return kPipeBytes;
+            return call.refuse("a pipe of more than 64 KiB", EPERM);
         case F_SET_RW_HINT:
             return 0;
         case F_GETLK:
@@ -267,9 +260,11 @@ long SimLinux::control(SystemCall& call, OpenFile& file) {
         case F_OFD_GETLK:
         case F_OFD_SETLK:
         case F_OFD_SETLKW:
-            return file.control(call);
+            // If its descriptor was closed during the wait, nothing would release the lock.
+            if (descriptor.file.get() != &file || (file.flags & O_PATH) != 0) return -EBADF;
+            return locks_.by_fcntl(call, file);
         default:
-            return call.not_simulated();
+            return call.refuse(fmt::format("the command {} of fcntl", call.integer(1)), EINVAL);
     }
 }
 
@@ -292,8 +287,8 @@ long SimLinux::control_device(SystemCall& call, OpenFile& file) {
             descriptors_[static_cast<uint32_t>(call.integer(0))].closes_on_exec =
                 call.integer(1) == FIOCLEX;
             return 0;
-        case TCGETS:
-        case TIOCGWINSZ:
+        case FIOASYNC:
+            return call.not_simulated("asks for SIGIO, with FIOASYNC");
         case FS_IOC_GETVERSION:
         case FS_IOC_GETFLAGS:
         case FS_IOC_FSGETXATTR:
@@ -301,9 +296,11 @@ long SimLinux::control_device(SystemCall& call, OpenFile& file) {
         case FICLONE:
             return -EOPNOTSUPP;
         default:
-            // These ask for the features of the file systems XFS and F2FS.
-            if (_IOC_TYPE(call.size(1)) == 'X' || _IOC_TYPE(call.size(1)) == 0xf5) return -ENOTTY;
-            return call.not_simulated();
+            // Nothing is a terminal, and the file system is neither XFS nor F2FS.
+            if (std::string_view("TX\xf5").contains(static_cast<char>(_IOC_TYPE(call.size(1)))))
+                return -ENOTTY;
+            return call.refuse(fmt::format("the ioctl {:#x}", static_cast<uint32_t>(call.size(1))),
+                               ENOTTY);
     }
 }
 

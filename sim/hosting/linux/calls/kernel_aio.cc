@@ -34,9 +34,8 @@ long SimLinux::on_aio(SystemCall& call) {
     }
     if (std::ssize(context->done) < call.arguments[1]) {
         const auto* span = call.pointer<timespec>(4);
-        if (wait_at_most(call, &*context,
-                         span == nullptr ? std::nullopt : std::optional(duration_of(*span))) != 0)
-            return kCallWaits;
+        const auto timeout = span == nullptr ? std::nullopt : std::optional(duration_of(*span));
+        if (const long waited = wait_at_most(call, &*context, timeout)) return waited;
     }
     const long count = std::min(std::ssize(context->done), call.arguments[2]);
     std::copy_n(context->done.begin(), count, call.pointer<io_event>(3));
@@ -66,7 +65,8 @@ long SimLinux::submit(SystemCall& call, AioContext& context, const iocb& request
                       request.aio_rw_flags}};
     const long result = carry_out(inner);
     if (result == kCallNotSimulated) return call.not_simulated();
-    if (result == -EBADF) return result;
+    if (result == -EBADF || !inner.deed.empty())
+        return call.refuse(inner.deed, static_cast<int>(-result));
     const AioRequest open{&context,
                           {request.aio_data, reinterpret_cast<uintptr_t>(&request), result, 0},
                           has_counter ? descriptors_[request.aio_resfd].file : nullptr};

@@ -13,10 +13,21 @@ namespace {
 struct KernelFile {
     std::string_view path;
     std::string_view text;  // with the named arguments of `text_of_kernel`
-    mode_t type = S_IFREG;
+    mode_t type = S_IFREG;  // with S_IWUSR, it keeps what a server writes
 };
 
 constexpr std::string_view kDescriptorsFolder = "/proc/self/fd";
+// Each thread has a folder in it. In the table, its name is the star.
+constexpr std::string_view kThreadsFolder = "/proc/self/task/";
+constexpr mode_t kWritable = S_IFREG | S_IWUSR;
+constexpr std::string_view kStat =
+    "{process} (server) R 1 {process} {process} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 67108864 4096 "
+    "18446744073709551615 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n";
+constexpr std::string_view kNetworkDevices =
+    "Inter-|   Receive                                                |  Transmit\n"
+    " face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop "
+    "fifo colls carrier compressed\n"
+    "    lo: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n  eth0: 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n";
 constexpr std::string_view kMounts =
     "/dev/sda1 / ext4 rw 0 0\ntmpfs /run tmpfs rw 0 0\ntmpfs /dev/shm tmpfs rw 0 0\n";
 
@@ -35,11 +46,16 @@ constexpr KernelFile kKernelFiles[] = {
      "Buffers:               0 kB\nCached:                0 kB\nSwapTotal:             0 kB\n"
      "SwapFree:              0 kB\nHugepagesize:       2048 kB\n"},
     {"/proc/mounts", kMounts},
+    {"/proc/net/dev", kNetworkDevices},
     {"/proc/net/ipv6_route", ""},
+    {"/proc/net/route",
+     "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n"
+     "eth0\t0000000A\t00000000\t0001\t0\t0\t0\t000000FF\t0\t0\t0\n"},
+    {"/proc/partitions", "major minor  #blocks  name\n\n   8        1  268435456 sda1\n"},
     {"/proc/self/cgroup", "0::/\n"},
     {"/proc/self/cmdline", {"server\0", 7}},
-    {"/proc/self/comm", "server\n"},
-    {"/proc/self/coredump_filter", "00000033\n"},
+    {"/proc/self/comm", "server\n", kWritable},
+    {"/proc/self/coredump_filter", "00000033\n", kWritable},
     {"/proc/self/cwd", "{working_folder}", S_IFLNK},
     {"/proc/self/exe", "/proc/self/server",
      S_IFLNK},  // so no path that follows from it is simulated
@@ -53,11 +69,9 @@ constexpr KernelFile kKernelFiles[] = {
      "1 1 0:1 / / rw - ext4 /dev/sda1 rw\n2 1 0:2 / /run rw - tmpfs tmpfs rw\n"
      "3 1 0:2 / /dev/shm rw - tmpfs tmpfs rw\n"},
     {"/proc/self/mounts", kMounts},
-    {"/proc/self/oom_score_adj", "0\n"},
+    {"/proc/self/oom_score_adj", "0\n", kWritable},
     {"/proc/self/root", "/", S_IFLNK},
-    {"/proc/self/stat",
-     "{process} (server) R 1 {process} {process} 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 67108864 4096 "
-     "18446744073709551615 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"},
+    {"/proc/self/stat", kStat},
     {"/proc/self/statm", "16384 4096 0 0 0 0 0\n"},
     {"/proc/self/status",
      "Name:\tserver\nState:\tR "
@@ -65,17 +79,24 @@ constexpr KernelFile kKernelFiles[] = {
      "Uid:\t{user}\t{user}\t{user}\t{user}\nGid:\t{user}\t{user}\t{user}\t{user}\n"
      "VmPeak:\t   65536 kB\nVmSize:\t   65536 kB\nVmHWM:\t   16384 kB\nVmRSS:\t   16384 kB\n"
      "Threads:\t1\nCpus_allowed:\tf\nCpus_allowed_list:\t0-3\n"},
+    {"/proc/self/task/*/comm", "server\n", kWritable},
+    {"/proc/self/task/*/stat", kStat},
     {"/proc/stat",
      "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\ncpu1 0 0 0 0 0 0 0 0 0 0\n"
      "cpu2 0 0 0 0 0 0 0 0 0 0\ncpu3 0 0 0 0 0 0 0 0 0 0\nctxt 0\nbtime {boot_time}\n"},
     {"/proc/sys/fs/file-max", "1048576\n"},
+    {"/proc/swaps", "Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority\n"},
+    {"/proc/sys/fs/aio-max-nr", "65536\n"},
+    {"/proc/sys/fs/file-nr", "64\t0\t1048576\n"},
     {"/proc/sys/fs/nr_open", "1048576\n"},
+    {"/proc/sys/kernel/core_pattern", "core\n"},
     {"/proc/sys/kernel/hostname", "{host}\n"},
     {"/proc/sys/kernel/osrelease", "6.1.0\n"},
     {"/proc/sys/kernel/ostype", "Linux\n"},
     {"/proc/sys/kernel/pid_max", "4194304\n"},
     {"/proc/sys/kernel/random/boot_id", "{uuid}\n"},
     {"/proc/sys/kernel/random/uuid", "{uuid}\n"},
+    {"/proc/sys/kernel/threads-max", "131072\n"},
     {"/proc/sys/net/core/rmem_max", "212992\n"},
     {"/proc/sys/net/core/somaxconn", "4096\n"},
     {"/proc/sys/net/core/wmem_max", "212992\n"},
@@ -85,8 +106,11 @@ constexpr KernelFile kKernelFiles[] = {
     {"/proc/sys/vm/max_map_count", "65530\n"},
     {"/proc/sys/vm/overcommit_memory", "0\n"},
     {"/proc/sys/vm/swappiness", "60\n"},
+    {"/proc/sys/vm/zone_reclaim_mode", "0\n"},
     {"/proc/uptime", "{uptime}.00 0.00\n"},
     {"/proc/version", "Linux version 6.1.0 #1\n"},
+    {"/proc/vmstat",
+     "nr_free_pages 2097152\npgpgin 0\npgpgout 0\npswpin 0\npswpout 0\npgfault 0\npgmajfault 0\n"},
     {"/sys/devices/system/cpu/online", "0-3\n"},
     {"/sys/devices/system/cpu/possible", "0-3\n"},
     {"/sys/devices/system/cpu/present", "0-3\n"},
@@ -95,9 +119,10 @@ constexpr KernelFile kKernelFiles[] = {
 // Whether Linux has these depends on its hardware and configuration, so programs do without them.
 bool may_be_missing(std::string_view path) {
     constexpr std::string_view kOptional[] = {
-        "/sys/",         "/proc/cgroups",    "/proc/net/if_inet6",     "/proc/pressure",
-        "/proc/self/io", "/proc/sys/crypto", "/proc/sys/kernel/yama",  "/proc/sys/net/mptcp",
-        "/proc/xen",     "/proc/vz",         "/proc/version_signature"};
+        "/sys/",         "/proc/cgroups",    "/proc/net/if_inet6",      "/proc/pressure",
+        "/proc/self/io", "/proc/sys/crypto", "/proc/sys/kernel/yama",   "/proc/sys/net/mptcp",
+        "/proc/xen",     "/proc/vz",         "/proc/version_signature", "/proc/self/numa_maps",
+        "/proc/self/fd/"};
     const bool is_of_other_process =
         path.starts_with("/proc/") && path.find_first_not_of("0123456789", 6) == path.npos;
     return is_of_other_process ||
@@ -129,31 +154,37 @@ void copy_real(Inode& folder, const std::string& name) {
 std::string SimLinux::path_of_kernel(const Inode& folder, std::string_view name) const {
     std::string path = absolute_path(folder, name);
     const std::string own = fmt::format("/proc/{}", options_.process());
-    return (path + '/').starts_with(own + '/') ? path.replace(0, own.size(), "/proc/self") : path;
+    if ((path + '/').starts_with(own + '/')) path.replace(0, own.size(), "/proc/self");
+    const std::size_t begin = kThreadsFolder.size();
+    const std::size_t end = std::min(path.find_first_not_of("0123456789", begin), path.size());
+    const bool is_of_thread =
+        path.starts_with(kThreadsFolder) && end > begin && (end == path.size() || path[end] == '/');
+    return is_of_thread ? path.replace(begin, end - begin, "*") : path;
 }
 
-// Brings the entry with this name up to date. Returns zero, or kCallNotSimulated.
+// Brings the entry with this name up to date. Returns zero, or a negative errno.
 long SimLinux::look_on_machine(SystemCall& call, Inode& folder, const std::string& name) {
     const std::string path = path_of_kernel(folder, name);
     const auto* listed = std::ranges::find(kKernelFiles, path, &KernelFile::path);
     const bool is_listed = listed != std::end(kKernelFiles);
     if (folder.source == Inode::Source::Kernel || is_listed) fill_kernel_folder(folder);
+    // The callers know their threads, so any number is taken for one.
+    if (path == std::string(kThreadsFolder) + '*' && !folder.entries.contains(name))
+        FileSystem::provide(folder, name, S_IFDIR | 0555, true).source = Inode::Source::Kernel;
     const auto found = folder.entries.find(name);
     if (found == folder.entries.end()) {
         if (folder.source == Inode::Source::RealMachine) {
             if (!folder.durable_entries.contains(name)) copy_real(folder, name);
             return 0;
         }
-        if (is_listed || may_be_missing(path) ||
-            path.starts_with(std::string(kDescriptorsFolder) + '/'))
-            return 0;
-        return call.not_simulated(fmt::format("looks at '{}'", printable(path)));
+        return may_be_missing(path) ? -ENOENT : call.refuse("the file " + printable(path), ENOENT);
     }
     Inode& inode = *found->second;
     if (inode.source != Inode::Source::Kernel) return 0;
     if (inode.is_folder()) fill_kernel_folder(inode);
     if (inode.descriptor >= 0) inode.target = target_of_descriptor(inode.descriptor);
     if (!is_listed || inode.is_folder()) return 0;
+    if (listed->type == kWritable && inode.data.seen.size() > 0) return 0;
     const std::string text = text_of_kernel(path);
     inode.is_link() ? void(inode.target = text) : void(inode.data.seen = FileContent(text));
     return 0;
@@ -179,6 +210,7 @@ void SimLinux::fill_kernel_folder(Inode& folder) {
         provide(own, S_IFDIR);
         for (const char* name : {"self", "thread-self"}) provide(name, S_IFLNK).target = own;
     }
+    if (prefix == kThreadsFolder) return void(provide(std::to_string(options_.process()), S_IFDIR));
     for (const KernelFile& file : kKernelFiles) {
         if (!file.path.starts_with(prefix)) continue;
         const std::string_view rest = file.path.substr(prefix.size());

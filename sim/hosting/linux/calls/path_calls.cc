@@ -1,5 +1,6 @@
 // The calls that name a file by its path. Their errors come in the order in which Linux checks.
 #include <fcntl.h>
+#include <fmt/format.h>
 #include <linux/magic.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
@@ -23,6 +24,8 @@ int path_options_of(const SystemCall& call) {
         case SYS_newfstatat:
         case SYS_faccessat2:
             return call.integer(3);
+        case SYS_fchownat:
+            return call.integer(4);
         case SYS_utimensat:
             return call.integer(3) | (call.arguments[1] == 0 ? AT_EMPTY_PATH : 0);
         case SYS_readlinkat:
@@ -52,6 +55,21 @@ long change_of_machine(SystemCall& call) {
     return call.not_simulated("moves or removes a file or folder of the system");
 }
 
+long type_of_file_system(const Inode& inode) {
+    const bool is_of_proc =
+        inode.source == Inode::Source::Kernel && absolute_path(inode).starts_with("/proc");
+    return is_of_proc ? PROC_SUPER_MAGIC : inode.is_in_memory ? TMPFS_MAGIC : EXT4_SUPER_MAGIC;
+}
+
+// `argument` is the new user, and the group follows it.
+long change_owner(SystemCall& call, std::size_t argument) {
+    for (const int id : {call.integer(argument), call.integer(argument + 1)}) {
+        if (id != -1 && id != kSimulatedUser)
+            return call.refuse("the right to give a file away", EPERM);
+    }
+    return 0;
+}
+
 struct statx extended(const struct stat& status) {
     struct statx out {};
     out.stx_mask = STATX_BASIC_STATS;
@@ -64,14 +82,16 @@ struct statx extended(const struct stat& status) {
     out.stx_blocks = static_cast<uint64_t>(status.st_blocks);
     out.stx_mtime.tv_sec = status.st_mtim.tv_sec;
     out.stx_mtime.tv_nsec = static_cast<uint32_t>(status.st_mtim.tv_nsec);
-    out.stx_atime = out.stx_ctime = out.stx_mtime;
+    out.stx_ctime = out.stx_mtime;
+    out.stx_atime.tv_sec = status.st_atim.tv_sec;
+    out.stx_atime.tv_nsec = static_cast<uint32_t>(status.st_atim.tv_nsec);
     out.stx_dev_minor = static_cast<uint32_t>(status.st_dev);
     return out;
 }
 
 }  // namespace
 
-std::optional<long> SimLinux::carry_out_path(SystemCall& call) {
+long SimLinux::carry_out_path(SystemCall& call) {
     switch (call.number) {
         case SYS_openat:
             return open(call);
@@ -94,16 +114,8 @@ std::optional<long> SimLinux::carry_out_path(SystemCall& call) {
         case SYS_statfs:
             if (call.number == SYS_truncate && call.arguments[1] < 0) return -EINVAL;
             return on_path(call, AT_FDCWD, 0);
-        case SYS_newfstatat:
-        case SYS_statx:
-        case SYS_faccessat2:
-        case SYS_readlinkat:
-        case SYS_fchmodat:
-        case SYS_utimensat:
-        case SYS_linkat:
-            return on_path(call, call.integer(0), 1);
         default:
-            return std::nullopt;
+            return on_path(call, call.integer(0), 1);
     }
 }
 
@@ -154,17 +166,16 @@ long SimLinux::on_inode(SystemCall& call, Inode& inode, std::size_t argument) {
         case SYS_fstatfs: {
             constexpr uint64_t kBlocks = 1 << 26;
             const uint64_t free = host_.is_disk_full() ? 0 : kBlocks / 2;
-            *call.pointer<struct statfs>(argument) = {
-                inode.is_in_memory ? TMPFS_MAGIC : EXT4_SUPER_MAGIC,
-                4096,
-                kBlocks,
-                free,
-                free,
-                kBlocks,
-                kBlocks / 2,
-                {},
-                NAME_MAX,
-                4096};
+            *call.pointer<struct statfs>(argument) = {type_of_file_system(inode),
+                                                      4096,
+                                                      kBlocks,
+                                                      free,
+                                                      free,
+                                                      kBlocks,
+                                                      kBlocks / 2,
+                                                      {},
+                                                      NAME_MAX,
+                                                      4096};
             return 0;
         }
         case SYS_truncate:
@@ -183,15 +194,11 @@ long SimLinux::on_inode(SystemCall& call, Inode& inode, std::size_t argument) {
         case SYS_fchmodat:
             inode.mode = (inode.mode & S_IFMT) | (static_cast<mode_t>(call.size(argument)) & 07777);
             return 0;
-        case SYS_utimensat: {
-            const auto* times = call.pointer<timespec>(2);
-            const timespec changed = times != nullptr ? times[1] : timespec{0, UTIME_NOW};
-            if (changed.tv_nsec == UTIME_OMIT) return 0;
-            inode.changed_at = changed.tv_nsec == UTIME_NOW
-                                   ? host_.now_for_files()
-                                   : Instant{} + duration_of(changed) - options_.wall_ahead;
-            return 0;
-        }
+        case SYS_fchown:
+        case SYS_fchownat:
+            return change_owner(call, argument);
+        case SYS_utimensat:
+            return set_times(inode, call.pointer<timespec>(2)), 0;
         case SYS_linkat: {
             const Place place = find(call, call.integer(2), call.text(3), Follow::Never);
             const bool is_removed = inode.links == 0 && !inode.awaits_name && !inode.is_folder();
@@ -200,8 +207,20 @@ long SimLinux::on_inode(SystemCall& call, Inode& inode, std::size_t argument) {
                        : create(place, inode.shared_from_this());
         }
         default:
-            return 0;  // owners and permissions forbid nothing
+            return 0;  // permissions forbid nothing
     }
+}
+
+// `times` are those of the access and of the change; null means now.
+void SimLinux::set_times(Inode& inode, const timespec* times) {
+    const auto time_at = [&](int i, Instant before) {
+        if (times == nullptr || times[i].tv_nsec == UTIME_NOW) return host_.now_for_files();
+        return times[i].tv_nsec == UTIME_OMIT
+                   ? before
+                   : Instant{} + duration_of(times[i]) - options_.wall_ahead;
+    };
+    inode.accessed_at = time_at(0, inode.accessed_at.value_or(inode.changed_at));
+    inode.changed_at = time_at(1, inode.changed_at);
 }
 
 // O_TMPFILE. No crash keeps the file, unless linkat gives it a name.
@@ -244,6 +263,8 @@ long SimLinux::open(SystemCall& call) {
     if (!inode.is_folder() && ((flags & O_DIRECTORY) != 0 || place.ends_with_slash))
         return -ENOTDIR;
     if (!only_names && inode.is_link()) return -ELOOP;
+    if (changes && inode.source == Inode::Source::Kernel && (inode.mode & S_IWUSR) == 0)
+        return call.refuse("the right to change " + absolute_path(inode), EACCES);
     if (!only_names && S_ISFIFO(inode.mode)) return call.not_simulated("opens a pipe again");
     if (!only_names && (S_ISSOCK(inode.mode) || (inode.mode & S_IFMT) == 0)) return -ENXIO;
     if (inode.device != Device::None)
@@ -277,7 +298,8 @@ long SimLinux::remove(SystemCall& call) {
 }
 
 long SimLinux::rename(SystemCall& call) {
-    if ((call.integer(4) & ~RENAME_NOREPLACE) != 0) return call.not_simulated();
+    if ((call.integer(4) & ~RENAME_NOREPLACE) != 0)
+        return call.refuse(fmt::format("the flags {:#x} of renameat2", call.integer(4)), EINVAL);
     const bool may_replace = call.integer(4) == 0;
     const Place from = find(call, call.integer(0), call.text(1), Follow::Never);
     const Place to = find(call, call.integer(2), call.text(3), Follow::Never);

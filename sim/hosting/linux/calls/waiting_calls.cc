@@ -3,31 +3,34 @@
 #include <sys/select.h>
 #include <sys/syscall.h>
 
+#include "core/base/check.h"
 #include "sim/hosting/linux/epoll.h"
 #include "sim/hosting/linux/sim_linux.h"
 
 namespace wavetank {
 namespace {
 
-// Nothing: for ever.
+// Nothing: for ever. Negative: it is not valid.
 std::optional<Duration> timeout_of(int millis) {
     return millis < 0 ? std::nullopt : std::optional(milliseconds(millis));
 }
 std::optional<Duration> timeout_of(const timespec* span) {
-    return span == nullptr ? std::nullopt : std::optional(duration_of(*span));
+    if (span == nullptr) return std::nullopt;
+    return is_valid(*span) ? duration_of(*span) : nanoseconds(-1);
 }
 
 }  // namespace
 
-// Returns zero when the time is over.
+// Returns zero when the time is over, and -EINVAL for a negative one.
 long SimLinux::wait_at_most(SystemCall& call, const void* object, std::optional<Duration> timeout) {
     if (!timeout) return call.wait_for(object);
+    if (*timeout < Duration()) return -EINVAL;
     const Instant now = host_.now();
     if (!call.has_waited) call.deadline = now + *timeout;
     return now >= call.deadline ? 0 : call.wait_for(object);
 }
 
-std::optional<long> SimLinux::carry_out_wait(SystemCall& call) {
+long SimLinux::carry_out_wait(SystemCall& call) {
     switch (call.number) {
 #ifdef SYS_poll
         case SYS_poll:
@@ -46,16 +49,15 @@ std::optional<long> SimLinux::carry_out_wait(SystemCall& call) {
             return poll(call, timeout_of(call.pointer<timespec>(2)));
         case SYS_pselect6:
             return select(call, timeout_of(call.pointer<timespec>(4)));
-        case SYS_rt_sigtimedwait:  // no signal ever comes
-            return wait_at_most(call, nullptr, timeout_of(call.pointer<timespec>(2))) == 0
-                       ? -EAGAIN
-                       : kCallWaits;
+        case SYS_rt_sigtimedwait: {  // no signal ever comes
+            const long waited = wait_at_most(call, nullptr, timeout_of(call.pointer<timespec>(2)));
+            return waited == 0 ? -EAGAIN : waited;
+        }
         case SYS_rt_sigsuspend:
             return call.wait_for(nullptr);
-        case SYS_nanosleep:
-            return wait_at_most(call, nullptr, timeout_of(call.pointer<timespec>(0)));
         default:
-            return std::nullopt;
+            CHECK(call.number == SYS_nanosleep);
+            return wait_at_most(call, nullptr, timeout_of(call.pointer<timespec>(0)));
     }
 }
 
@@ -81,9 +83,9 @@ long SimLinux::poll(SystemCall& call, std::optional<Duration> timeout) {
     long count = 0;
     for (pollfd& each : std::span(call.pointer<pollfd>(0), static_cast<uint32_t>(call.size(1)))) {
         const OpenFile* file = file_at(each.fd);
-        uint32_t events = each.fd < 0 ? 0 : file == nullptr ? POLLNVAL : file->events();
-        if ((events & POLLIN) != 0) events |= POLLRDNORM;
-        if ((events & POLLOUT) != 0) events |= POLLWRNORM;
+        const uint32_t events = each.fd < 0       ? 0
+                                : file == nullptr ? POLLNVAL
+                                                  : with_synonyms(file->events());
         each.revents = static_cast<short>(static_cast<int>(events) &
                                           (each.events | POLLERR | POLLHUP | POLLNVAL));
         count += each.revents != 0 ? 1 : 0;
@@ -110,7 +112,7 @@ long SimLinux::select(SystemCall& call, std::optional<Duration> timeout) {
             }
         }
     }
-    if (count == 0 && wait_at_most(call, &host_, timeout) == kCallWaits) return kCallWaits;
+    if (const long waited = count == 0 ? wait_at_most(call, &host_, timeout) : 0) return waited;
     for (const auto& [byte, bit] : idle) *byte &= static_cast<uint8_t>(~(1 << bit));
     return count;
 }

@@ -28,6 +28,13 @@ struct MachineTest : testing::Test {
         const long size = host(SYS_readlinkat, AT_FDCWD, path.c_str(), text.data(), text.size());
         return size < 0 ? std::to_string(size) : text.substr(0, static_cast<std::size_t>(size));
     }
+    // Expects this error, and returns what the call says about it.
+    template <class... Values>
+    std::string refusal(int error, long number, Values... values) {
+        SystemCall call{number, {as_argument(values)...}};
+        EXPECT_EQ(host.calls->call(call), -error) << name_of_system_call(number);
+        return call.deed;
+    }
     long send_datagram(long socket, uint16_t port, const std::string& bytes) {
         const sockaddr_in to{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
         return host(SYS_sendto, socket, bytes.data(), bytes.size(), 0, &to, sizeof to);
@@ -56,15 +63,54 @@ TEST_F(MachineTest, TheUsualFoldersAreOnTheDisk) {
     }
 }
 
-TEST_F(MachineTest, AFileOfTheKernelIsAnsweredOrNotSimulated) {
+TEST_F(MachineTest, AFileOfTheKernelIsAnsweredOrRefused) {
     EXPECT_THAT(rest_of(open("/proc/meminfo")), StartsWith("MemTotal:"));
     EXPECT_THAT(rest_of(open("/proc/self/stat")), StartsWith(target_of("/proc/self") + " ("));
     EXPECT_EQ(rest_of(open("/sys/devices/system/cpu/online")), "0-3\n");
     EXPECT_EQ(target_of("/proc/self/cwd"), "/data");
     for (const char* path : {"/proc/self/maps", "/proc/self/exe", "/proc/net/tcp"})
-        EXPECT_EQ(open(path), kCallNotSimulated) << path;
+        EXPECT_THAT(refusal(ENOENT, SYS_openat, AT_FDCWD, path, O_RDONLY), HasSubstr("/proc/"));
     for (const char* path : {"/proc/77/stat", "/proc/self/fd/77", "/sys/fs/cgroup/cpu.max"})
-        EXPECT_EQ(open(path), -ENOENT) << path;
+        EXPECT_EQ(refusal(ENOENT, SYS_openat, AT_FDCWD, path, O_RDWR | O_CREAT), "");
+    EXPECT_THAT(refusal(EACCES, SYS_openat, AT_FDCWD, "/proc/sys/vm/swappiness", O_WRONLY),
+                HasSubstr("swappiness"));
+    EXPECT_EQ(host(SYS_write, open("/proc/self/task/77/comm", O_RDWR), "worker", 6), 6);
+    EXPECT_EQ(rest_of(open("/proc/self/task/77/comm")), "worker\n");
+    EXPECT_EQ(rest_of(open("/proc/self/task/78/comm")), "server\n");
+}
+
+TEST_F(MachineTest, ARefusalNamesItsFeatureUnlessItIsUsual) {
+    const long file = open("log", O_RDWR | O_CREAT);
+    const long socket = host(SYS_socket, AF_INET, SOCK_STREAM, 0);
+    const int two = 2;
+    EXPECT_EQ(refusal(ENOTTY, SYS_ioctl, 1, 0x802c542a, 0), "");  // TCGETS2
+    EXPECT_THAT(refusal(ENOTTY, SYS_ioctl, socket, SIOCGIFTXQLEN, 0), HasSubstr("ioctl"));
+    EXPECT_THAT(refusal(EINVAL, SYS_fcntl, file, F_SETLEASE, 0), HasSubstr("fcntl"));
+    EXPECT_THAT(refusal(ENOPROTOOPT, SYS_setsockopt, socket, SOL_SOCKET, SO_RCVLOWAT, &two, 4),
+                HasSubstr("option"));
+    EXPECT_EQ(refusal(ENOPROTOOPT, SYS_setsockopt, socket, SOL_SOCKET, SO_ZEROCOPY, &two, 4), "");
+    EXPECT_THAT(refusal(EAFNOSUPPORT, SYS_socket, AF_PACKET, SOCK_RAW, 0), HasSubstr("family"));
+    EXPECT_THAT(refusal(EOPNOTSUPP, SYS_fallocate, file, FALLOC_FL_COLLAPSE_RANGE, 0, 1),
+                HasSubstr("fallocate"));
+    EXPECT_THAT(refusal(EPERM, SYS_fchownat, AT_FDCWD, "log", 0, 0, 0), HasSubstr("right"));
+    EXPECT_THAT(refusal(ENOSYS, SYS_inotify_init1, 0), HasSubstr("inotify"));
+    EXPECT_THAT(refusal(EINVAL, SYS_prctl, 22, 0), HasSubstr("prctl"));
+}
+
+TEST_F(MachineTest, WhatIsSetIsReadBack) {
+    rlimit limit{100, 200};
+    EXPECT_EQ(host(SYS_setrlimit, RLIMIT_NOFILE, &limit), 0);
+    limit.rlim_max = 300;
+    EXPECT_EQ(host(SYS_setrlimit, RLIMIT_NOFILE, &limit), -EPERM);
+    host(SYS_getrlimit, RLIMIT_NOFILE, &limit);
+    EXPECT_EQ(limit.rlim_max, 200U);
+    host(SYS_setpriority, PRIO_PROCESS, 0, 5);
+    EXPECT_EQ(host(SYS_getpriority, PRIO_PROCESS, 0), 15);
+    const timespec times[] = {{11, 0}, {22, 0}};
+    struct stat status {};
+    host(SYS_utimensat, AT_FDCWD, ".", &times, 0);
+    host(SYS_newfstatat, AT_FDCWD, ".", &status, 0);
+    EXPECT_EQ(std::pair(status.st_atime, status.st_mtime), std::pair(11L, 22L));
 }
 
 TEST_F(MachineTest, ADescriptorHasALinkWhileItIsOpen) {
@@ -107,7 +153,8 @@ TEST_F(MachineTest, TheNameServerKnowsOnlyTheServers) {
     send_datagram(socket, 53, query("\4_tcp\7server1", 33));
     EXPECT_THAT(rest_of(socket), StartsWith("id\x85\x83"));
     EXPECT_EQ(send_datagram(socket, 53, query("\7server4", 1)), kCallNotSimulated);
-    EXPECT_EQ(send_datagram(socket, 7000, query("\7server1", 1)), kCallNotSimulated);
+    send_datagram(socket, 7000, query("\7server1", 1));
+    EXPECT_EQ(rest_of(socket), std::to_string(-EAGAIN));
 }
 
 TEST_F(MachineTest, NetlinkListsTheOwnAddressesAndNoRoute) {

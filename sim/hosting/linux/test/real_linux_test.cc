@@ -240,9 +240,29 @@ std::string step_of_files(Side& side, Dice& dice) {
     if (kind == 4) return said("fsync", side(SYS_fsync, it));
     if (kind == 5)
         return said("flock", side(SYS_flock, it, dice.of({LOCK_SH, LOCK_EX, LOCK_UN}) | LOCK_NB));
-    if (kind == 6) return said("lock", side(SYS_fcntl, it, F_OFD_SETLK, &range));
+    if (kind == 6)
+        return said("lock", side(SYS_fcntl, it, dice.of({F_SETLK, F_OFD_SETLK}), &range));
     const long flags = side(SYS_fcntl, it, F_GETFL);
     return said("flags", flags < 0 ? flags : flags & (O_ACCMODE | O_APPEND | O_SYNC));
+}
+
+// All slots have the same file, so the locks of the process meet those of its open files.
+std::string step_of_locks(Side& side, Dice& dice) {
+    const std::size_t slot = dice(3);
+    if (dice(8) == 0)
+        return "open: " +
+               side.keep(slot, side(SYS_openat, side.folder, "a",
+                                    dice.of({O_RDWR, O_RDWR, O_RDONLY}) | O_CREAT, 0644));
+    const int command = dice.of({F_SETLK, F_OFD_SETLK, F_GETLK, F_OFD_GETLK});
+    const bool asks = command == F_GETLK || command == F_OFD_GETLK;
+    struct flock range {
+        dice.of<short>({F_RDLCK, F_WRLCK, asks ? short{F_WRLCK} : short{F_UNLCK}}), SEEK_SET,
+            dice.of({0, 10, 20}), dice.of({0, 5, 10, -5}), 0
+    };
+    const std::string asked = fmt::format("lock{} {} of {}+{} in slot {}", command, range.l_type,
+                                          range.l_start, range.l_len, slot);
+    const long result = side(SYS_fcntl, side.slots[slot], command, &range);
+    return fmt::format("{}: {} {}", asked, range.l_type == F_UNLCK, result);
 }
 
 constexpr uint32_t kCompared = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLHUP | EPOLLERR;
@@ -365,6 +385,93 @@ std::string step_of_udp(Side& side, Dice& dice) {
                 fmt::format("{:x} {} {}", address.sin_addr.s_addr, address.sin_port != 0, result));
 }
 
+// Sends a message, or receives two in one call, with the items of ancillary data that Linux adds.
+std::string step_of_messages(Side& side, Dice& dice, int it, bool sends) {
+    std::array<std::string, 2> bytes{dice.bytes(), dice.bytes()};
+    std::array<iovec, 2> parts{};
+    std::array<mmsghdr, 2> messages{};
+    std::array<std::array<uint64_t, 4>, 2> items{};
+    for (std::size_t i = 0; i < 2; ++i) {
+        parts[i] = {bytes[i].data(), bytes[i].size()};
+        messages[i].msg_hdr = {nullptr, 0, &parts[i], 1, &items[i], sends ? 0 : sizeof items[i], 0};
+    }
+    // On a real machine, the second message may leave before the refusal of the first one arrives.
+    const long result =
+        side(sends ? SYS_sendmmsg : SYS_recvmmsg, it, &messages, sends ? 1 : 2, 0, 0);
+    return fmt::format("messages {} {} {} {} {} {::x}: {}", sends, hash_bytes(bytes[0] + bytes[1]),
+                       messages[0].msg_len, messages[1].msg_len, messages[0].msg_hdr.msg_flags,
+                       items[0], result);
+}
+
+// Each datagram goes to one of the open slots.
+std::string step_of_datagrams(Side& side, Dice& dice, int family) {
+    const std::size_t slot = dice(3);
+    const int it = side.slots[slot];
+    const auto said = [&](const char* name, const auto& result) {
+        return fmt::format("{} in slot {}: {}", name, slot, result);
+    };
+    sockaddr_storage address{static_cast<sa_family_t>(family), {}, 0};
+    socklen_t size = sizeof address;
+    std::string bytes = dice(20) == 0 && family == AF_INET ? std::string(65508, 'x') : dice.bytes();
+    const int on = 1;
+    if (it < 0) {
+        const long socket = side(SYS_socket, family, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+        const sockaddr_in local{AF_INET, 0, side.address.sin_addr, {}};
+        family == AF_UNIX ? side(SYS_bind, socket, &address, sizeof(sa_family_t))
+                          : side(SYS_bind, socket, &local, sizeof local);
+        if (dice(2) == 0) side(SYS_setsockopt, socket, IPPROTO_IP, IP_PKTINFO, &on, sizeof on);
+        return said("socket", side.keep(slot, socket));
+    }
+    if (side(SYS_getsockname, side.slots[dice(3)], &address, &size) != 0) return "nothing";
+    const uint64_t kind = dice(40);
+    // Linux empties the queue of a Unix socket that changes its peer, or loses it.
+    if (kind < 3 && family == AF_INET)
+        return said("connect", side(SYS_connect, it, &address, size));
+    if (kind == 3) return said("shutdown", side(SYS_shutdown, it, dice(3)));
+    if (kind < 12)
+        return said("sendto", side(SYS_sendto, it, bytes.data(), bytes.size(), 0, &address, size));
+    if (kind < 18)
+        return said("mmsg", step_of_messages(side, dice, it, family == AF_INET && dice(2) == 0));
+    int unread = 0;
+    if (kind < 22) return side(SYS_ioctl, it, FIONREAD, &unread), said("unread", unread);
+    sockaddr_storage from{};
+    const long result = side(SYS_recvfrom, it, bytes.data(), bytes.size(),
+                             dice.of<int>({0, 0, 0, MSG_PEEK, MSG_TRUNC}), &from, &size);
+    return said("recvfrom", fmt::format("{} {} {}", hash_bytes(bytes),
+                                        bytes_of_value(from) == bytes_of_value(address), result));
+}
+
+// Passes counters through pairs of sockets, and tells them apart by their values.
+std::string step_of_passing(Side& side, Dice& dice) {
+    if (side.slots[0] < 0)
+        side(SYS_socketpair, AF_UNIX, dice.of<int>({SOCK_STREAM, SOCK_DGRAM}) | SOCK_NONBLOCK, 0,
+             side.slots.data());
+    std::string bytes(1 + dice(6), 'x');
+    iovec part{bytes.data(), bytes.size()};
+    const bool sends = dice(3) == 0;
+    std::string numbers;
+    for (uint64_t left = sends ? dice(3) : 0; left > 0; --left)
+        numbers +=
+            bytes_of_value(static_cast<int>(side(SYS_eventfd2, 1 + dice(100), EFD_NONBLOCK)));
+    std::string item = sends ? Ancillary{SOL_SOCKET, SCM_RIGHTS, numbers}.bytes()
+                             : std::string(dice.of({0U, 20U, 64U}), '\0');
+    msghdr message{nullptr, 0, &part, 1, item.data(), item.size(), 0};
+    const long result =
+        side(sends ? SYS_sendmsg : SYS_recvmsg, side.slots[sends ? 0 : 1], &message, 0);
+    if (!sends && result > 0 && message.msg_controllen > 0)
+        numbers = Ancillary::all_in(std::string_view(item).substr(0, message.msg_controllen))
+                      .value()
+                      .at(0)
+                      .value;
+    std::vector<uint64_t> values;
+    for (std::size_t at = 0; at < numbers.size(); at += sizeof(int)) {
+        if (!sends) side(SYS_read, value_in<int>(numbers.substr(at)), &values.emplace_back(), 8);
+        side(SYS_close, value_in<int>(numbers.substr(at)));
+    }
+    return fmt::format("{} {} bytes, {} {} {}: {}", sends ? "send" : "receive", bytes.size(),
+                       values, message.msg_controllen, message.msg_flags, result);
+}
+
 std::string step_of_mappings(Side& side, Dice& dice) {
     const int it = side.slots[dice(kSlots)];
     const int access = dice.of({PROT_READ, PROT_READ | PROT_WRITE});
@@ -462,8 +569,8 @@ std::string difference_in(uint64_t seed, const std::vector<Step>& kinds,
     const Result<TemporaryFolder> folder = TemporaryFolder::make("linux");
     TcpDirectory directory;
     TestHost host(directory, 1, seed);
-    Side simulated{[&](const SystemCall& call) {
-        const long result = host.finish(call);
+    Side simulated{[&](SystemCall call) {
+        const long result = host.finish_in_place(call);
         simulated.sigpipes += raises_sigpipe(call, result) ? 1 : 0;
         return result;
     }};
@@ -548,6 +655,23 @@ TEST(RealLinux, AgreesOnUnixSockets) {
 
 TEST(RealLinux, AgreesOnTheAddressesOfUdp) {
     compare({step_of_udp}, 10, 10);
+}
+
+TEST(RealLinux, AgreesOnDatagrams) {
+    for (const int family : {AF_INET, AF_UNIX}) {
+        const Step step = [=](Side& side, Dice& dice) {
+            return step_of_datagrams(side, dice, family);
+        };
+        compare({step, step, step, step_of_waiting}, 15, 30);
+    }
+}
+
+TEST(RealLinux, AgreesOnPassedDescriptors) {
+    compare({step_of_passing}, 3, 10);
+}
+
+TEST(RealLinux, AgreesOnLocks) {
+    compare({step_of_locks}, 12, 20);
 }
 
 TEST(RealLinux, AgreesOnMappings) {

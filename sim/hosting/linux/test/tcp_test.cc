@@ -128,6 +128,26 @@ TEST(Tcp, TheCommandMachineIsAClientAndNoPeer) {
     EXPECT_EQ(commands(SYS_read, client, &from, sizeof from), 1);
 }
 
+TEST(Tcp, AListenerHasOnlyWhatItHasAskedFor) {
+    TwoServers both;
+    TestHost& host = both.two;
+    const auto bind = [&](long socket, uint32_t ip, int family) {
+        const std::string raw = raw_address({ip, 7000}, family);
+        return host(SYS_bind, socket, raw.data(), raw.size());
+    };
+    const long six = host(SYS_socket, AF_INET6, SOCK_STREAM, 0);
+    const long late = host(SYS_socket, AF_INET, SOCK_STREAM, 0);
+    const int on = 1;
+    host(SYS_setsockopt, six, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof on);
+    EXPECT_EQ(bind(late, TcpAddress::kServers + 1, AF_INET), -EADDRNOTAVAIL);
+    EXPECT_EQ(bind(late, 0, AF_INET) + bind(six, 0, AF_INET6) + host(SYS_listen, six, 1), 0);
+    const long client = both.connect();
+    both.run(5);
+    EXPECT_EQ(both.read_byte(client), -ECONNREFUSED);
+    TwoServers::listen(host);
+    EXPECT_EQ(host(SYS_listen, late, 1), -EADDRINUSE);
+}
+
 TEST(Tcp, AfterAPowerCutOnlyAWriteOrKeepaliveEndsAConnection) {
     TwoServers both;
     TwoServers::listen(both.two);
@@ -364,8 +384,8 @@ TEST(Tcp, WordsNameConnectionsAndDataButNoAcknowledgements) {
     TwoServers::listen(both.two);
     const auto next_words = [&](TestHost& host, std::string_view of_adapter = "") {
         host.calls->end_event();
-        std::string words = words_of_tcp(host.sent.back().second,
-                                         [&](std::string_view) { return std::string(of_adapter); });
+        std::string words = words_of_sockets(
+            host.sent.back().second, [&](std::string_view) { return std::string(of_adapter); });
         both.run(1);
         return words;
     };

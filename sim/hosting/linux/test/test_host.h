@@ -34,7 +34,8 @@ class TestHost : public LinuxHost {
     ~TestHost() override { calls.reset(); }
 
     // A sync ends at once. Any other wait returns kCallWaits.
-    long finish(SystemCall call) {
+    long finish(SystemCall call) { return finish_in_place(call); }
+    long finish_in_place(SystemCall& call) {
         long result = calls->call(call);
         if (result == kCallWaits && call.sync != 0) {
             end_sync();

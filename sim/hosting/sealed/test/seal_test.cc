@@ -91,7 +91,8 @@ TEST(Seal, NoCallReachesARealSocket) {
             target = std::to_string(ntohs(address.sin_port));
         }
         ::listen(real.number(), 1);
-        EXPECT_THAT(end_of_stray(kind, target), testing::AnyOf(kFails, HasSubstr("not simulated")));
+        // A datagram to a closed port is sent without an error.
+        EXPECT_EQ(end_of_stray(kind, target) == kFails, kind != "udp") << kind;
         pollfd contact{real.number(), POLLIN, 0};
         EXPECT_EQ(::poll(&contact, 1, 0), 0) << kind;
     }
