@@ -55,9 +55,8 @@ std::optional<std::string> with_date(const std::string& command, int64_t date) {
         [&](const std::string& word) { return word + " " + command; });
 }
 
-MachineForExecutables try_machine() {
-    if (std::optional<Error> missing = missing_for_sealed_processes()) return {std::move(missing)};
-    return {.missing = std::nullopt, .hides_rdrand = can_hide_rdrand()};
+std::optional<Error> missing_for_executables() {
+    return missing_for_sealed_processes();
 }
 
 }  // namespace wavetank

@@ -33,12 +33,8 @@ bool sets_date(const std::string& command);
 // The command with the word that sets this date. Nothing if no run can have it.
 std::optional<std::string> with_date(const std::string& command, int64_t date);
 
-struct MachineForExecutables {
-    std::optional<Error> missing;  // what keeps them from running here
-    bool hides_rdrand = false;     // otherwise runs that use this instruction do not repeat
-};
-// Starts one process to find out.
-MachineForExecutables try_machine();
+// What keeps them from running on this machine. It starts one process to find out.
+std::optional<Error> missing_for_executables();
 
 // What the servers of an executable have done in one run, beyond what the simulator sees of them.
 struct ExecutableFacts {

@@ -10,6 +10,15 @@
 
 namespace wavetank::sealed {
 
+DescriptorTable::DescriptorTable(DescriptorTable& parent, const LinuxCaller& linux_call)
+    : limit(parent.limit), linux_call_(linux_call) {
+    for (Descriptor& each : parent.descriptors_) {
+        if (each.description != nullptr && each.sharers == nullptr)
+            each.sharers = std::make_shared<char>();
+    }
+    descriptors_ = parent.descriptors_;
+}
+
 Descriptor* DescriptorTable::at(long number) {
     const auto place = static_cast<uint32_t>(number);
     const bool is_open = place < descriptors_.size() && descriptors_[place].description != nullptr;
@@ -17,12 +26,12 @@ Descriptor* DescriptorTable::at(long number) {
 }
 
 long DescriptorTable::add(Descriptor descriptor, int lowest) {
-    constexpr int kDescriptorsMax = 65536;  // as the simulated Linux reports it
     if (descriptor.simulated < 0) return descriptor.simulated;
+    const long error = static_cast<uint64_t>(lowest) >= limit ? -EINVAL : -EMFILE;
     while (at(lowest) != nullptr) ++lowest;
-    if (lowest < 0 || lowest >= kDescriptorsMax) {
+    if (static_cast<uint64_t>(lowest) >= limit) {
         linux_call_(SYS_close, descriptor.simulated);
-        return -EINVAL;
+        return error;
     }
     const auto place = static_cast<std::size_t>(lowest);
     if (place >= descriptors_.size()) descriptors_.resize(place + 1);
@@ -31,15 +40,16 @@ long DescriptorTable::add(Descriptor descriptor, int lowest) {
 }
 
 long DescriptorTable::add(long simulated, bool closes_on_exec, Description description) {
-    return add({static_cast<int>(simulated), closes_on_exec,
-                std::make_shared<Description>(std::move(description))},
-               0);
+    return add(simulated, closes_on_exec, std::make_shared<Description>(std::move(description)));
 }
 
-// The hints for two descriptors of one socket would contradict each other, so they get none.
+long DescriptorTable::add(long simulated, bool closes_on_exec,
+                          std::shared_ptr<Description> description) {
+    return add({static_cast<int>(simulated), closes_on_exec, std::move(description)}, 0);
+}
+
 long DescriptorTable::duplicate(const Descriptor& original, int lowest, bool closes_on_exec) {
-    Description::Kind& kind = original.description->kind;
-    if (kind == Description::Kind::Connection) kind = Description::Kind::Other;
+    original.description->give_up_hints();
     const long copy = linux_call_(SYS_fcntl, original.simulated, F_DUPFD, 0);
     return add({static_cast<int>(copy), closes_on_exec, original.description}, lowest);
 }
@@ -47,7 +57,11 @@ long DescriptorTable::duplicate(const Descriptor& original, int lowest, bool clo
 void DescriptorTable::close(long number) {
     Descriptor* const descriptor = at(number);
     if (descriptor == nullptr) return;
-    linux_call_(SYS_close, descriptor->simulated);
+    if (descriptor->sharers.use_count() <= 1) {
+        linux_call_(SYS_close, descriptor->simulated);
+    } else if (may_hold_locks) {
+        linux_call_(SYS_close, linux_call_(SYS_fcntl, descriptor->simulated, F_DUPFD, 0));
+    }
     *descriptor = {};
 }
 

@@ -12,10 +12,6 @@ Result<std::unique_ptr<SealedProcess>> SealedProcess::start(ProcessHost&, RealFi
     return *missing_for_sealed_processes();
 }
 
-bool can_hide_rdrand() {
-    return false;
-}
-
 uint64_t digest_of_processor() {
     return 0;
 }

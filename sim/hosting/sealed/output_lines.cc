@@ -24,8 +24,8 @@ constexpr Duration kTimeOfDying = seconds(1);
 
 }  // namespace
 
-void OutputLines::add(std::string_view bytes, bool is_error, Instant at) {
-    std::string& begun = begun_[is_error ? 1 : 0];
+void OutputLines::add(Begun& both, std::string_view bytes, bool is_error, Instant at) {
+    std::string& begun = both[is_error ? 1 : 0];
     while (!bytes.empty() && excess_.empty()) {
         const std::size_t end = std::min(bytes.find('\n'), bytes.size());
         if (begun.size() + end > kLineMibMax << 20) {
@@ -69,10 +69,13 @@ void OutputLines::survive_until(Instant time) {
     }
 }
 
-void OutputLines::finish(SealedEnd* end) {
+void OutputLines::flush(Begun& begun) {
     for (const bool is_error : {false, true}) {
-        if (!begun_[is_error ? 1 : 0].empty()) add("\n", is_error, host_.now());
+        if (!begun[is_error ? 1 : 0].empty()) add(begun, "\n", is_error, host_.now());
     }
+}
+
+void OutputLines::finish(SealedEnd* end) {
     survive_until(host_.now() - kTimeOfDying);
     for (const Line& line : survived_) end->survived_lines += without_colours(line.text) + "\n";
     for (const Line& line : last_) end->last_lines += without_colours(line.text) + "\n";

@@ -86,14 +86,13 @@ std::optional<long> ProcessCalls::translate_path(ProcessCall& call, std::size_t 
     if (given.empty() && !means_folder) return -ENOENT;
     const std::string& base = folder != nullptr ? folder->description->path : working_folder_;
     std::string path = given.starts_with('/') ? given : given.empty() ? base : base + "/" + given;
-    if (path.starts_with(own_folder_in_proc_))
-        path.replace(0, own_folder_in_proc_.size(), "/proc/self/");
-    RealFiles::Found found = files_.find(path, follows_last_link(asked), program_);
+    if (const std::optional<long> result = on_process_file(call, path, argument)) return result;
+    RealFiles::Found found = context_.files.find(path, follows_last_link(asked), program_);
     if (found.node != nullptr) return on_real_path(call, found, argument + 1);
     if (const std::optional<long> result = on_own_descriptor(call, found.path)) return result;
     if (asked.number == SYS_symlinkat) {  // the simulated Linux would not find its target
         const std::string target(asked.text(0));
-        if (files_
+        if (context_.files
                 .find(target.starts_with('/') ? target : found.path + "/../" + target, true,
                       program_)
                 .has_met_node)
@@ -121,6 +120,7 @@ std::optional<long> ProcessCalls::on_own_descriptor(ProcessCall& call, std::stri
         return descriptors_.duplicate(*own, 0, (asked.integer(2) & O_CLOEXEC) != 0);
     if (file.node != nullptr && asked.number == SYS_readlinkat)
         return static_cast<long>(file.path.copy(asked.pointer(2), asked.size(3)));
+    call.made_up_node = file.made_up_node;
     if (file.node != nullptr) return on_real_path(call, {file.node, 0, file.path}, 2);
     path = folder + std::to_string(own->simulated);
     return std::nullopt;
@@ -179,9 +179,13 @@ long ProcessCalls::open_real(ProcessCall& call, RealFiles::Node& node) {
     const int flags = call.asked.integer(2);
     if ((flags & O_DIRECTORY) != 0 && !node.is(S_IFDIR)) return -ENOTDIR;
     if (node.is(S_IFLNK)) return -ELOOP;
-    Description file{.kind = Description::Kind::Real, .path = node.path, .node = &node};
-    if (node.is(S_IFREG)) file.real = files_.open(node);
-    if (node.is(S_IFDIR)) file.names = files_.names_in(node);
+    Description file{.kind = Description::Kind::Real,
+                     .path = node.path,
+                     .node = &node,
+                     .made_up_node = call.made_up_node};
+    if (node.is(S_IFREG)) file.real = context_.files.open(node);
+    if (node.is(S_IFDIR)) file.names = context_.files.names_in(node);
+    file.names.append_range(call.made_up_names);
     for (int number = 0; node.path == RealFiles::kDescriptorsFolder && number < descriptors_.end();
          ++number) {
         if (descriptors_.at(number) != nullptr) file.names.push_back(std::to_string(number));
@@ -226,10 +230,13 @@ long ProcessCalls::on_real_file(ProcessCall& call, Description& file) {
             if ((asked.integer(3) & MAP_SHARED) != 0 && (asked.integer(2) & PROT_WRITE) != 0)
                 return -EACCES;
             call.mapped_file = file.real.number();
+            if ((asked.integer(2) & PROT_EXEC) != 0)
+                call.random_instructions = RealFiles::random_instructions_in(*file.node);
             return 0;
         case SYS_write:
         case SYS_pwrite64:
-            return -EBADF;
+            if (file.named_thread == 0) return -EBADF;
+            return rename_thread(file.named_thread, {asked.pointer(1), asked.size(2)});
         case SYS_fadvise64:
         case SYS_readahead:
         case SYS_flock:
@@ -267,7 +274,7 @@ long ProcessCalls::list_real_folder(const SystemCall& asked, Description& folder
         if (used + size > asked.size(2)) return used == 0 ? -EINVAL : static_cast<long>(used);
         const bool is_dots = folder.position < 2;
         const RealFiles::Node* node =
-            is_dots ? folder.node : files_.node_at(folder.path + "/" + name);
+            is_dots ? folder.node : context_.files.node_at(folder.path + "/" + name);
         const struct stat status = node != nullptr ? node->status : folder.node->status;
         dirent64 entry{
             status.st_ino,

@@ -6,18 +6,22 @@
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
+#include <sys/un.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <span>
 #include <utility>
 
 #include "core/base/check.h"
 #include "sim/hosting/linux/sim_linux.h"
-#include "sim/hosting/sealed/call_shapes.h"
 #include "sim/hosting/sealed/interface_calls.h"
+#include "sim/hosting/sealed/slot_shape.h"
 
 namespace wavetank::sealed {
 namespace {
@@ -27,7 +31,30 @@ using FileKind = Description::Kind;
 constexpr int kSocketTypeBits = 0xf;
 
 bool writes(const SystemCall& call) {
-    return call.number == SYS_write || call.number == SYS_sendto;
+    return call.number == SYS_write || call.number == SYS_sendto || call.number == SYS_sendmsg;
+}
+
+bool receives(const SystemCall& call) {
+    return call.number == SYS_recvfrom || call.number == SYS_recvmsg;
+}
+
+bool is_for_terminal(std::size_t command) {
+    constexpr std::size_t kForAnyFile[] = {TIOCOUTQ, FIONREAD, FIONBIO, FIONCLEX,
+                                           FIOCLEX,  FIOASYNC, FIOQSIZE};
+    return _IOC_TYPE(command) == 'T' && !std::ranges::contains(kForAnyFile, command);
+}
+
+bool is_aio(long number) {
+    return number == SYS_io_setup || number == SYS_io_submit || number == SYS_io_getevents ||
+           number == SYS_io_destroy;
+}
+
+// True if it has had no effect while it waits.
+bool may_be_cancelled(const SystemCall& call) {
+    constexpr long kCalls[] = {SYS_read,    SYS_accept4, SYS_epoll_pwait, SYS_flock,
+                               SYS_connect, SYS_fcntl,   SYS_io_getevents};
+    return std::ranges::contains(kCalls, call.number) ||
+           (receives(call) && (call.integer(3) & MSG_WAITALL) == 0);
 }
 
 // The argument that has O_CLOEXEC, in a call that returns a new descriptor.
@@ -43,99 +70,115 @@ std::optional<std::size_t> options_of_new_descriptor(long number) {
     // clang-format on
 }
 
-FileKind kind_of_new_descriptor(const ProcessCall& call) {
+bool is_new_tcp_socket(const ProcessCall& call) {
     const SystemCall& asked = call.asked;
-    if (asked.number == SYS_epoll_create1) return FileKind::Epoll;
-    const bool is_tcp = asked.number == SYS_socket && asked.integer(0) != AF_UNIX &&
-                        (asked.integer(1) & kSocketTypeBits) == SOCK_STREAM;
-    const bool is_accepted = asked.number == SYS_accept4 && call.file->kind == FileKind::Connection;
-    return is_tcp || is_accepted ? FileKind::Connection : FileKind::Other;
+    if (asked.number == SYS_accept4) return call.file->is_tcp;
+    return asked.number == SYS_socket && asked.integer(0) != AF_UNIX &&
+           (asked.integer(1) & kSocketTypeBits) == SOCK_STREAM;
 }
 
-bool is_shell(std::string_view program) {
-    const std::string_view name = program.substr(program.rfind('/') + 1);
-    return name == "sh" || name == "dash" || name == "bash" || name == "busybox";
+FileKind kind_of_new_descriptor(const ProcessCall& call) {
+    if (call.asked.number == SYS_epoll_create1) return FileKind::Epoll;
+    return is_new_tcp_socket(call) ? FileKind::Connection : FileKind::Other;
 }
 
-long not_simulated_by_name(ProcessCall& call, std::string_view program) {
+long not_simulated_by_name(ProcessCall& call) {
     const long number = call.asked.number;
     const std::string name = name_of_system_call(number);
-    if (number == SYS_fork || number == SYS_vfork || number == SYS_clone) {
-        const char* advice =
-            is_shell(program)
-                ? "; a start script may use only commands of the shell itself, without "
-                  "$(...) or pipes, and must begin its last command with exec"
-                : "";
-        return call.not_simulated(
-            fmt::format("starts another process with the system call {}{}", name, advice));
-    }
-    const std::size_t command = number == SYS_prctl ? 0 : 1;
-    if (number == SYS_prctl || number == SYS_fcntl || number == SYS_ioctl) {
+    if (number == SYS_fcntl || number == SYS_ioctl) {
         return call.not_simulated(fmt::format("makes the system call {} with the command {:#x}",
-                                              name, call.asked.size(command)));
+                                              name, call.asked.size(1)));
     }
     return call.not_simulated("makes the system call " + name);
 }
 
 }  // namespace
 
-ProcessCalls::ProcessCalls(ProcessHost& host, RealFiles& files, const ProcessSetup& setup)
-    : host_(host),
-      files_(files),
-      linux_call_(host, uint64_t{setup.number} << 32 | UINT32_MAX),
+ProcessCalls::ProcessCalls(CallContext& context, ProcessEntry& entry, int input)
+    : context_(context),
+      entry_(entry),
+      linux_call_(context.host, entry.number),
       descriptors_(linux_call_),
-      output_(host, setup.has_input),
-      working_folder_(setup.working_folder),
-      own_folder_in_proc_(fmt::format("/proc/{}/", setup.id)) {
+      working_folder_(context.setup.working_folder) {
     const auto copy_of = [&](int stream) { return linux_call_(SYS_fcntl, stream, F_DUPFD, 0); };
-    int ends[2] = {-1, -1};
-    if (setup.has_input) {
-        linux_call_(SYS_pipe2, &ends[0], 0);
-        input_pipe_ = ends[1];
-        linux_call_(SYS_fcntl, input_pipe_, F_SETFL, O_NONBLOCK);
-    }
-    descriptors_.add(setup.has_input ? ends[0] : copy_of(STDIN_FILENO), false, {});
+    descriptors_.add(input, false, Description{});
     descriptors_.add(copy_of(STDOUT_FILENO), false, {FileKind::Output});
     descriptors_.add(copy_of(STDERR_FILENO), false, {FileKind::Errors});
 }
 
-void ProcessCalls::pass_input() {
-    if (input_.empty()) return;
-    const long count = linux_call_(SYS_write, input_pipe_, input_.data(), input_.size());
-    if (count != -EAGAIN)
-        input_.erase(0, count < 0 ? input_.npos : static_cast<std::size_t>(count));
-}
+ProcessCalls::ProcessCalls(ProcessCalls& parent, ProcessEntry& entry)
+    : context_(parent.context_),
+      entry_(entry),
+      linux_call_(context_.host, entry.number),
+      descriptors_(parent.descriptors_, linux_call_),
+      working_folder_(parent.working_folder_),
+      program_(parent.program_),
+      umask_(parent.umask_),
+      limits_(parent.limits_) {}
 
 void ProcessCalls::begin_program(std::string path) {
     program_ = std::move(path);
+    aio_contexts_.clear();
+    aio_requests_.clear();
     for (int number = 0; number < descriptors_.end(); ++number) {
         const Descriptor* const descriptor = descriptors_.at(number);
         if (descriptor != nullptr && descriptor->closes_on_exec) descriptors_.close(number);
     }
 }
 
-long ProcessCalls::look_for(const std::string& simulated_path) const {
-    return linux_call_(SYS_faccessat, AT_FDCWD, simulated_path.c_str(), F_OK);
+long ProcessCalls::error_of_running(const std::string& simulated_path) const {
+    struct stat status {};
+    const long result = linux_call_(SYS_newfstatat, AT_FDCWD, simulated_path.c_str(), &status, 0);
+    if (result < 0) return result == kCallNotSimulated ? 0 : result;
+    return S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0 ? 0 : -EACCES;
 }
 
-void ProcessCalls::end_process(SealedEnd* end) {
-    output_.finish(end);
+void ProcessCalls::end_process(SealedEnd& end) {
+    context_.output.flush(begun_lines_);
     for (int number = 0; number < descriptors_.end(); ++number) descriptors_.close(number);
-    if (input_pipe_ >= 0) linux_call_(SYS_close, input_pipe_);
+    if (end.kind == SealedEnd::Kind::Exit && end.code == 0) forget_refusals();
+    // Another process has decided that this one ends.
+    if (end.kind == SealedEnd::Kind::Signal && (end.code == SIGKILL || end.code == SIGTERM))
+        refused_.clear();
+    if (end.code != 0 && !refused_.empty()) end.refused = refused_.back();
 }
 
-// Runtimes try these features, and then take another way. A program that needs one ends at once.
+void ProcessCalls::on_end_of_child(const ProcessCalls& child) {
+    service_ = std::max(service_, child.service_);
+    for (const std::string& feature : child.refused_) refuse(feature, 0);
+}
+
+// --- Refusals ---
+
+// Programs try such features, and then take another way. One that needs a feature ends at once.
 long ProcessCalls::refuse(std::string feature, int error) {
-    refused_ = std::move(feature);
-    network_calls_since_refusal_ = 0;
+    if (context_.needless_features.contains(feature) || std::ranges::contains(refused_, feature))
+        return -error;
+    refused_.push_back(std::move(feature));
+    calls_since_refusal_ = network_calls_since_refusal_ = 0;
     return -error;
 }
 
-void ProcessCalls::note_network_call() {
-    constexpr int kCallsMax = 3;
-    if (!refused_.empty() && ++network_calls_since_refusal_ > kCallsMax)
-        host_.on_doing_without(std::exchange(refused_, {}));
+// A program that fails still closes its files, and may read many for its report.
+void ProcessCalls::age_refusals(long number) {
+    constexpr int kCallsMax = 500;
+    constexpr int kNetworkCallsMax = 3;
+    constexpr long kNetworkCalls[] = {SYS_bind,    SYS_connect,   SYS_listen,
+                                      SYS_accept4, SYS_epoll_ctl, SYS_epoll_pwait};
+    if (refused_.empty()) return;
+    if (std::ranges::contains(kNetworkCalls, number)) ++network_calls_since_refusal_;
+    if (++calls_since_refusal_ > kCallsMax || network_calls_since_refusal_ > kNetworkCallsMax)
+        forget_refusals();
 }
+
+void ProcessCalls::forget_refusals() {
+    for (const std::string& feature : std::exchange(refused_, {})) {
+        context_.needless_features.insert(feature);
+        context_.host.on_doing_without(feature);
+    }
+}
+
+// --- Calls ---
 
 void ProcessCalls::follow(const GuestNote& note, const char* bytes) {
     if (note.kind == GuestNote::Kind::Unmap) {
@@ -147,13 +190,14 @@ void ProcessCalls::follow(const GuestNote& note, const char* bytes) {
     Description& file = *descriptor->description;
     const auto size = static_cast<std::size_t>(note.value);
     if (file.is_output())
-        return output_.add({bytes, size}, file.kind == FileKind::Errors, {note.at});
+        return context_.output.add(begun_lines_, {bytes, size}, file.kind == FileKind::Errors,
+                                   {note.at});
     if (note.kind == GuestNote::Kind::Consume) {
         scratch_.resize(std::max(scratch_.size(), size));
         linux_call_(SYS_recvfrom, descriptor->simulated, scratch_.data(), size, MSG_DONTWAIT);
         return;
     }
-    if (file.kind == FileKind::Connection) output_.on_send({note.at});
+    if (file.kind == FileKind::Connection) context_.output.on_send({note.at});
     // An error can only be a reset that this process has just caused itself. The next call gets
     // one.
     const long count = linux_call_(SYS_sendto, descriptor->simulated, bytes, size, MSG_DONTWAIT);
@@ -163,35 +207,79 @@ void ProcessCalls::follow(const GuestNote& note, const char* bytes) {
 
 // The simulated Linux forgets a call when another one has its token.
 void ProcessCalls::cancel(const ProcessCall& call) {
-    LinuxCaller(host_, call.token)(SYS_getuid);
+    linux_call_.with_token(call.token)(SYS_getuid);
 }
 
 long ProcessCalls::carry_out(ProcessCall& call) {
     if (call.asked.number == SYS_poll) return poll(call);
-    const long result = call.translated ? forward(call) : on_first_attempt(call);
+    if (const std::optional<long> result = context_.table->carry_out(entry_, call.asked)) {
+        call.may_be_cancelled = true;
+        return *result;
+    }
+    const long result = !call.translated      ? on_first_attempt(call)
+                        : call.is_interrupted ? forward_interrupted(call)
+                                              : forward(call);
     if (call.source_position != nullptr && result > 0) *call.source_position += result;
     return result;
 }
 
 long ProcessCalls::on_first_attempt(ProcessCall& call) {
     const SystemCall& asked = call.asked;
-    // A program that fails still closes its files, and may read some for its report.
-    if (asked.number == SYS_bind || asked.number == SYS_connect || asked.number == SYS_listen ||
-        asked.number == SYS_epoll_ctl || asked.number == SYS_epoll_pwait) {
-        note_network_call();
-    }
-    if (!shape_of(asked.number, asked.arguments[1]).is_known)
-        return not_simulated_by_name(call, program_);
-    if (asked.number == SYS_io_uring_setup) return refuse("io_uring", ENOSYS);
-    if (asked.number == SYS_socket && asked.integer(0) == AF_UNIX &&
-        (asked.integer(1) & kSocketTypeBits) == SOCK_DGRAM)
-        return refuse("a Unix socket for datagrams", EAFNOSUPPORT);  // for syslog or journald
+    age_refusals(asked.number);
+    if (asked.number == SYS_prctl)
+        return refuse(fmt::format("the command {} of prctl", asked.integer(0)), EINVAL);
+    if (asked.number == SYS_umask) return std::exchange(umask_, asked.size(0) & 0777);
+    if (asked.number == SYS_prlimit64) return on_limit(asked);
+    if (!shape_in_slot(asked.number, asked.arguments[1]).is_plain())
+        return not_simulated_by_name(call);
     if (asked.number == SYS_signalfd4 && asked.integer(0) >= 0) return asked.integer(0);
     if (asked.number == SYS_sendfile) read_real_source(call);
     if (const std::optional<long> result = on_table(call)) return *result;
     if (const std::optional<long> result = translate(call)) return *result;
     if (const std::optional<long> result = on_own_file(call)) return *result;
+    const std::optional<long> early = asked.number == SYS_sendmsg || asked.number == SYS_recvmsg
+                                          ? translate_message(call)
+                                      : is_aio(asked.number) ? translate_aio(call)
+                                                             : std::nullopt;
+    if (early) return *early;
+    lend_settings(asked);
     return asked.number == SYS_mmap ? map_simulated_file(call) : forward(call);
+}
+
+// The simulated Linux has one umask and one working folder for all processes. Paths reach it as
+// absolute ones, except those in the addresses of Unix sockets.
+void ProcessCalls::lend_settings(const SystemCall& asked) {
+    if (asked.number == SYS_mkdirat || asked.number == SYS_bind ||
+        (asked.number == SYS_openat && (asked.integer(2) & (O_CREAT | O_TMPFILE)) != 0))
+        linux_call_(SYS_umask, umask_);
+    const std::size_t at = asked.number == SYS_sendto ? 4 : 1;
+    if (asked.number != SYS_bind && asked.number != SYS_connect && at == 1) return;
+    const auto* const address = asked.pointer<sockaddr_un>(at);
+    if (address != nullptr && asked.size(at + 1) > sizeof(sa_family_t) &&
+        address->sun_family == AF_UNIX && address->sun_path[0] != '/')
+        linux_call_(SYS_chdir, working_folder_.c_str());
+}
+
+// Only the limit of descriptors has an effect. The run has its own limits for memory and processes.
+long ProcessCalls::on_limit(const SystemCall& asked) {
+    const int resource = asked.integer(1);
+    if (resource < 0 || resource >= RLIMIT_NLIMITS) return -EINVAL;
+    if (asked.integer(0) != 0 && asked.integer(0) != entry_.id)
+        return refuse("the limits of another process", EPERM);
+    const auto [place, is_new] = limits_.try_emplace(resource);
+    if (is_new) linux_call_(SYS_prlimit64, 0, resource, 0, &place->second);
+    const rlimit before = place->second;
+    if (const auto* const wanted = asked.pointer<rlimit>(2)) {
+        if (wanted->rlim_cur > wanted->rlim_max) return -EINVAL;
+        if (wanted->rlim_max > before.rlim_max) return -EPERM;
+        if ((resource == RLIMIT_FSIZE || resource == RLIMIT_CPU) &&
+            wanted->rlim_cur != RLIM_INFINITY)
+            return refuse("a limit for the size of files or for CPU time", EPERM);
+        place->second = *wanted;
+        if (resource == RLIMIT_NOFILE) descriptors_.limit = wanted->rlim_cur;
+    }
+    if (auto* const old = asked.pointer<rlimit>(3)) *old = before;
+    return 0;
 }
 
 // The calls that change only the table of descriptors.
@@ -214,7 +302,8 @@ std::optional<long> ProcessCalls::on_table(ProcessCall& call) {
             return 0;
         case SYS_dup2:
         case SYS_dup3:
-            if (descriptor == nullptr || second < 0) return -EBADF;
+            if (descriptor == nullptr || static_cast<uint64_t>(second) >= descriptors_.limit)
+                return -EBADF;
             if (second == asked.integer(0)) return asked.number == SYS_dup2 ? second : -EINVAL;
             descriptors_.close(second);
             return descriptors_.duplicate(*descriptor, second,
@@ -222,10 +311,8 @@ std::optional<long> ProcessCalls::on_table(ProcessCall& call) {
         case SYS_fcntl:
             return descriptor == nullptr ? -EBADF : on_fcntl(asked, *descriptor);
         case SYS_ioctl:
-            if (descriptor != nullptr && second >= TCGETS && second <= TIOCSWINSZ &&
-                second != TIOCOUTQ)
-                return -ENOTTY;  // nothing is a terminal
             if (descriptor == nullptr) return -EBADF;
+            if (is_for_terminal(asked.size(1))) return -ENOTTY;  // nothing is a terminal
             if (second != FIOCLEX && second != FIONCLEX)
                 return describe_interfaces(asked, linux_call_);
             descriptor->closes_on_exec = second == FIOCLEX;
@@ -247,11 +334,10 @@ std::optional<long> ProcessCalls::on_fcntl(const SystemCall& asked, Descriptor& 
         case F_SETFD:
             descriptor.closes_on_exec = (asked.integer(2) & FD_CLOEXEC) != 0;
             return 0;
-        case F_GETLK:
-        case F_OFD_GETLK:  // etcd asks its standard input whether Linux has such locks
-            if (descriptor.description->kind != FileKind::Real && asked.integer(0) > 0) break;
-            asked.pointer<struct flock>(2)->l_type = F_UNLCK;
-            return 0;
+        case F_SETLK:
+        case F_SETLKW:
+            descriptors_.may_hold_locks = true;
+            break;
         default:
             break;
     }
@@ -261,7 +347,7 @@ std::optional<long> ProcessCalls::on_fcntl(const SystemCall& asked, Descriptor& 
 // Returns a result if the call need not go on.
 std::optional<long> ProcessCalls::translate(ProcessCall& call) {
     const SystemCall& asked = call.asked;
-    const CallShape shape = shape_of(asked.number, asked.arguments[1]);
+    const CallShape shape = shape_in_slot(asked.number, asked.arguments[1]);
     call.translated = asked.arguments;
     for (std::size_t i = 0; i < asked.arguments.size(); ++i) {
         if (shape.arguments[i].kind == Argument::Kind::Path) {
@@ -297,11 +383,11 @@ std::optional<long> ProcessCalls::on_own_file(ProcessCall& call) {
         // The span begins on the guest's clock.
         timespec& span = asked.pointer<itimerspec>(2)->it_value;
         if (duration_of(span) > Duration())
-            span = timespec_of(duration_of(span) + (call.at - host_.now()));
+            span = timespec_of(duration_of(span) + (call.at - context_.host.now()));
     }
     if (call.file->is_output() && asked.number == SYS_write) {
-        output_.add({asked.pointer(1), asked.size(2)}, call.file->kind == FileKind::Errors,
-                    call.at);
+        context_.output.add(begun_lines_, {asked.pointer(1), asked.size(2)},
+                            call.file->kind == FileKind::Errors, call.at);
         return asked.arguments[2];
     }
     const bool is_about_flags = asked.number == SYS_fcntl || asked.number == SYS_ioctl;
@@ -315,10 +401,11 @@ std::optional<long> ProcessCalls::on_own_file(ProcessCall& call) {
 
 long ProcessCalls::forward(ProcessCall& call) {
     ProcessHost::Call passed{call.asked.number, *call.translated, call.token};
-    const long result = host_.call(passed);
+    const long result = context_.host.call(passed);
+    if (result < 0 && result > kCallWaits && !passed.deed.empty())
+        return refuse(std::move(passed.deed), static_cast<int>(-result));
     if (result == kCallNotSimulated)
-        return passed.deed.empty() ? not_simulated_by_name(call, program_)
-                                   : call.not_simulated(passed.deed);
+        return passed.deed.empty() ? not_simulated_by_name(call) : call.not_simulated(passed.deed);
     if (result == -ENOENT && !call.opened_path.empty())
         return on_missing_file(call, call.opened_path);
     if (result == kCallWaits && !call.asked.has_waited) note_wait(call);
@@ -327,14 +414,41 @@ long ProcessCalls::forward(ProcessCall& call) {
     return result < 0 ? result : on_result(call, result);
 }
 
+// A transfer of no bytes, with the token of one that waits, returns how far that has come. A call
+// that waits for the disk goes on waiting, as on Linux.
+long ProcessCalls::forward_interrupted(ProcessCall& call) {
+    const SystemCall& asked = call.asked;
+    if (call.file != nullptr && !call.file->path.empty() && !call.may_be_cancelled &&
+        linux_call_(SYS_lseek, (*call.translated)[0], 0, SEEK_CUR) >= 0)
+        return forward(call);
+    int type = SOCK_STREAM;
+    socklen_t size = sizeof type;
+    if (writes(asked) || receives(asked))
+        linux_call_(SYS_getsockopt, (*call.translated)[0], SOL_SOCKET, SO_TYPE, &type, &size);
+    if (call.may_be_cancelled || type != SOCK_STREAM) {
+        cancel(call);
+        return -EINTR;
+    }
+    if (asked.number == SYS_sendfile) {
+        const long done =
+            linux_call_.with_token(call.token)(SYS_write, (*call.translated)[0], 0, 0);
+        if (done <= 0) return done == 0 ? -EINTR : done;
+        if (asked.arguments[2] != 0) *asked.pointer<int64_t>(2) += done;
+        if (asked.arguments[2] == 0) linux_call_(SYS_lseek, (*call.translated)[1], done, SEEK_CUR);
+        return done;
+    }
+    if (!writes(asked) && !receives(asked)) return forward(call);
+    call.part.iov_len = 0;
+    if (call.message.msg_iov == nullptr) (*call.translated)[2] = 0;
+    const long result = forward(call);
+    return result == 0 ? -EINTR : result;
+}
+
 // The simulated Linux ends a call at the timeout of its socket, but must be asked again for that.
 void ProcessCalls::note_wait(ProcessCall& call) {
     SystemCall& asked = call.asked;
     asked.has_waited = true;
-    call.may_be_cancelled = asked.number == SYS_read || asked.number == SYS_accept4 ||
-                            asked.number == SYS_epoll_pwait || asked.number == SYS_flock ||
-                            asked.number == SYS_connect ||
-                            (asked.number == SYS_recvfrom && (asked.integer(3) & MSG_WAITALL) == 0);
+    call.may_be_cancelled = may_be_cancelled(asked);
     if (call.file == nullptr || !call.file->has_timeout) return;
     timeval span{};
     socklen_t size = sizeof span;
@@ -342,30 +456,50 @@ void ProcessCalls::note_wait(ProcessCall& call) {
                 writes(asked) || asked.number == SYS_connect ? SO_SNDTIMEO : SO_RCVTIMEO, &span,
                 &size);
     const Duration timeout = duration_of({span.tv_sec, span.tv_usec * 1000});
-    if (timeout > Duration()) call.retry_at = host_.now() + timeout;
+    if (timeout > Duration()) call.retry_at = context_.host.now() + timeout;
 }
 
 long ProcessCalls::on_result(ProcessCall& call, long result) {
     const SystemCall& asked = call.asked;
+    if (call.file != nullptr && call.file->is_tcp) {
+        if (asked.number == SYS_listen) service_ = std::max(service_, Service::Listens);
+        if (asked.number == SYS_accept4) service_ = Service::Serves;
+        has_accepted_ |= asked.number == SYS_accept4;
+    }
+    if (asked.number == SYS_recvmsg) take_message(call);
+    if (asked.number == SYS_io_getevents) take_aio_events(call, result);
+    if (asked.number == SYS_io_destroy) aio_contexts_.erase(asked.size(0));
+    if (asked.number == SYS_fcntl &&
+        (asked.integer(1) == F_GETLK || asked.integer(1) == F_OFD_GETLK)) {
+        struct flock& lock = *asked.pointer<struct flock>(2);
+        if (lock.l_type != F_UNLCK && lock.l_pid > 0)
+            lock.l_pid = context_.table->id_of_number(static_cast<uint32_t>(lock.l_pid));
+    }
     if (const std::optional<std::size_t> options = options_of_new_descriptor(asked.number)) {
         const int flag = asked.number == SYS_memfd_create ? int{MFD_CLOEXEC} : O_CLOEXEC;
         return descriptors_.add(result, (asked.integer(*options) & flag) != 0,
                                 {.kind = kind_of_new_descriptor(call),
                                  .path = call.opened_path,
+                                 .is_tcp = is_new_tcp_socket(call),
                                  .has_timeout = call.file != nullptr && call.file->has_timeout});
     }
     if (asked.number == SYS_pipe2 || asked.number == SYS_socketpair) {
-        for (int& end : std::span(asked.pointer<int>(asked.number == SYS_pipe2 ? 0 : 3), 2))
-            end = static_cast<int>(descriptors_.add(end, (asked.integer(1) & O_CLOEXEC) != 0, {}));
+        int* const ends = asked.pointer<int>(asked.number == SYS_pipe2 ? 0 : 3);
+        for (int& end : std::span(ends, 2)) {
+            end = static_cast<int>(
+                descriptors_.add(end, (asked.integer(1) & O_CLOEXEC) != 0, Description{}));
+        }
+        if (ends[1] < 0) descriptors_.close(ends[0]);
+        return std::min(ends[1], 0);
     }
     if (asked.number == SYS_chdir || asked.number == SYS_fchdir) {
         scratch_.resize(std::max(scratch_.size(), kPageBytes));
         if (linux_call_(SYS_getcwd, scratch_.data(), kPageBytes) > 0)
             working_folder_ = scratch_.substr(0, scratch_.find('\0'));
     }
-    if (writes(asked) && call.file->kind == FileKind::Connection) {
+    if (writes(asked) && call.file->is_tcp) {
         call.file->room = linux_call_(kRoomForWrite, (*call.translated)[0]);
-        output_.on_send(call.at);
+        context_.output.on_send(call.at);
     }
     return result;
 }
@@ -378,8 +512,8 @@ long ProcessCalls::poll(ProcessCall& call) {
         const Descriptor* const descriptor = descriptors_.at(each.fd);
         if (each.fd >= 0) each.fd = descriptor == nullptr ? kNeverOpen : descriptor->simulated;
     }
-    const long result = LinuxCaller(host_, call.token)(SYS_poll, polled_.data(), polled_.size(),
-                                                       call.asked.arguments[2]);
+    const long result = linux_call_.with_token(call.token)(SYS_poll, polled_.data(), polled_.size(),
+                                                           call.asked.arguments[2]);
     for (std::size_t i = 0; result > 0 && i < asked.size(); ++i)
         asked[i].revents = polled_[i].revents;
     call.may_be_cancelled = true;

@@ -3,17 +3,23 @@
 // Linux.
 #pragma once
 
+#include <linux/aio_abi.h>
 #include <poll.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
 
 #include <array>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "sim/hosting/linux/system_call.h"
 #include "sim/hosting/sealed/descriptor_table.h"
 #include "sim/hosting/sealed/output_lines.h"
+#include "sim/hosting/sealed/process_table.h"
 #include "sim/hosting/sealed/real_files.h"
 
 namespace wavetank::sealed {
@@ -22,7 +28,8 @@ namespace wavetank::sealed {
 struct ProcessCall {
     SystemCall asked;  // with the descriptors of the process, and pointers into the channel
     uint64_t token = 0;
-    Instant at = {};
+    Instant at = {};              // on the guest's clock
+    bool is_interrupted = false;  // by a signal, while it waits
 
     // After kCallNotSimulated: a sentence without its subject.
     std::string deed = {};
@@ -31,10 +38,16 @@ struct ProcessCall {
     Instant retry_at = Instant::never();
     // After a successful mmap, whose result is the simulated Linux's own mapping, or zero.
     int mapped_file = -1;
+    RandomInstructions random_instructions = {};
 
+    // The arguments for the simulated Linux, from the first attempt on, and what they point to.
     std::optional<std::array<long, 6>> translated = {};
     std::array<std::string, 2> paths = {};
+    msghdr message = {};
+    iovec part = {};
     std::string opened_path = {};
+    std::shared_ptr<RealFiles::Node> made_up_node = {};  // that it names, with its entries
+    std::vector<std::string> made_up_names = {};
     std::shared_ptr<Description> file = {};  // of its first descriptor
 
     // Of a sendfile from a real file, which becomes a write of these bytes.
@@ -50,9 +63,25 @@ struct ProcessCall {
     }
 };
 
+// What the processes of one tree share for their calls.
+struct CallContext {
+    ProcessHost& host;
+    RealFiles& files;
+    const ProcessSetup setup;
+    const std::shared_ptr<ProcessTable> table;  // not null
+    OutputLines output{host, setup.has_input};
+    std::set<std::string> needless_features = {};  // that were reported with on_doing_without
+};
+
+// How far a process has come as a server on TCP.
+enum class Service : uint8_t { None, Listens, Serves };
+
 class ProcessCalls {
  public:
-    ProcessCalls(ProcessHost& host, RealFiles& files, const ProcessSetup& setup);
+    // Of a first process. `input` is the simulated descriptor that it takes over.
+    ProcessCalls(CallContext& context, ProcessEntry& entry, int input);
+    // Of a child.
+    ProcessCalls(ProcessCalls& parent, ProcessEntry& entry);
 
     // Returns the result, or a negative errno, or kCallWaits or kCallNotSimulated.
     long carry_out(ProcessCall& call);
@@ -62,22 +91,20 @@ class ProcessCalls {
     void follow(const GuestNote& note, const char* bytes);
     void write_hints(Channel& channel) { descriptors_.write_hints(channel); }
 
-    void add_input(std::string_view bytes) { input_.append(bytes); }
-    void pass_input();
-
     const std::string& working_folder() const { return working_folder_; }
     const std::string& program() const { return program_; }
-    // Zero if it exists, or else the error.
-    long look_for(const std::string& simulated_path) const;
+    // What execve returns for this file, or zero if Linux would try to run it.
+    long error_of_running(const std::string& simulated_path) const;
     // After execve.
     void begin_program(std::string path);
-    // Adds the last lines to `end`.
-    void end_process(SealedEnd* end);
-    // See OutputLines::excess.
-    const std::string& excess_of_output() const { return output_.excess(); }
+    // Closes its descriptors, and adds a recent refusal to `end`.
+    void end_process(SealedEnd& end);
+    // A script often only waits for its child, and then ends as that has.
+    void on_end_of_child(const ProcessCalls& child);
+    // Also counts the children that have ended.
+    Service service() const { return service_; }
+    bool has_accepted() const { return has_accepted_; }
     uint64_t bytes_of_files() const { return static_cast<uint64_t>(linux_call_(kBytesOfFiles)); }
-    // What the process was recently told that Linux lacks. If it fails now, that may be why.
-    const std::string& recent_refusal() const { return refused_; }
 
  private:
     // process_calls.cc
@@ -87,12 +114,26 @@ class ProcessCalls {
     std::optional<long> on_own_file(ProcessCall& call);
     std::optional<long> translate(ProcessCall& call);
     long forward(ProcessCall& call);
+    long forward_interrupted(ProcessCall& call);
+    void lend_settings(const SystemCall& asked);
+    long on_limit(const SystemCall& asked);
     long on_result(ProcessCall& call, long result);
     void note_wait(ProcessCall& call);
     long poll(ProcessCall& call);
     long map_simulated_file(ProcessCall& call);
     long refuse(std::string feature, int error);
-    void note_network_call();
+    void age_refusals(long number);
+    void forget_refusals();
+
+    // indirect_calls.cc
+    std::optional<long> translate_message(ProcessCall& call);
+    void take_message(ProcessCall& call);
+    std::optional<long> translate_aio(ProcessCall& call);
+    void take_aio_events(ProcessCall& call, long count);
+
+    // process_files.cc
+    std::optional<long> on_process_file(ProcessCall& call, std::string& path, std::size_t argument);
+    long rename_thread(int id, std::string_view name);
 
     // path_calls.cc
     std::optional<long> translate_path(ProcessCall& call, std::size_t argument, bool has_folder);
@@ -104,20 +145,40 @@ class ProcessCalls {
     long list_real_folder(const SystemCall& asked, Description& folder);
     static long on_missing_file(ProcessCall& call, const std::string& path);
 
-    ProcessHost& host_;
-    RealFiles& files_;
+    CallContext& context_;
+    ProcessEntry& entry_;  // valid until end_process
     const LinuxCaller linux_call_;
+
+    // A child inherits these.
     DescriptorTable descriptors_;
-    OutputLines output_;
     std::string working_folder_;
     std::string program_;
-    const std::string own_folder_in_proc_;
-    std::string input_;
-    int input_pipe_ = -1;
+    mode_t umask_ = 022;
+    std::map<int, rlimit> limits_;  // those that it has changed
+
+    OutputLines::Begun begun_lines_;
+    Service service_ = Service::None;
+    bool has_accepted_ = false;
+
+    // What it was recently told that Linux lacks, the latest last. If it fails now, that may be
+    // why. The counts begin at the latest refusal.
+    std::vector<std::string> refused_;
+    int calls_since_refusal_ = 0;
+    int network_calls_since_refusal_ = 0;
+
+    // The simulated Linux's contexts, by the program's names for them.
+    std::map<uint64_t, aio_context_t> aio_contexts_;
+    // The requests whose events it has not got yet, by their count at the submission.
+    struct AioRequest {
+        uint64_t data;
+        uint64_t address;
+    };
+    std::map<uint64_t, AioRequest> aio_requests_;
+    uint64_t aio_submitted_ = 0;
+
+    // Only their memory is kept between calls.
     std::vector<pollfd> polled_;
     std::string scratch_;
-    std::string refused_;
-    int network_calls_since_refusal_ = 0;
 };
 
 }  // namespace wavetank::sealed

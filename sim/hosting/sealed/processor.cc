@@ -92,14 +92,10 @@ void TurnTaking::prepare_turn() {
 
 namespace wavetank {
 
-bool can_hide_rdrand() {
-    sealed::stop_trapping();
-    return ::syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) == 0;
-}
-
 // The model, the instruction sets, and the sizes of the caches.
 uint64_t digest_of_processor() {
-    Digest digest(can_hide_rdrand() ? 1 : 0);
+    sealed::stop_trapping();
+    Digest digest(::syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) == 0 ? 1 : 0);
     for (const uint32_t leaf : {0U, 1U, 7U, 0xdU, 0x80000001U, 0x80000006U}) {
         for (const uint32_t word : sealed::shown_cpuid(leaf, 0)) digest.add(word);
     }

@@ -2,7 +2,7 @@
 //
 // rdtsc faults in a sealed process, and so does cpuid if the processor can do that. The guest then
 // answers with the simulated clock, and with the features below. They hide rdrand, which never
-// faults, and the number of the core.
+// faults, and the number of the core. For other processors, see RandomInstructions in channel.h.
 #pragma once
 
 #include <array>

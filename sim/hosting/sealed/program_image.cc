@@ -35,6 +35,8 @@ class ImageLoader {
     std::variant<ProgramImage, LoadFailure> load() {
         if (!open_behind_scripts()) return failure_;
         image_.path = opened_path_;
+        image_.name = command_.path.substr(command_.path.rfind('/') + 1);
+        image_.words = command_.words;
         const std::optional<Elf> program = add_segments(kProgramAt);
         if (!program) return failure_;
         std::optional<Elf> linker = Elf{.entry = program->entry};
@@ -79,6 +81,7 @@ class ImageLoader {
         if (!found.node->is(S_IFREG) || (found.node->status.st_mode & S_IXUSR) == 0)
             return fail(-EACCES, path, "is not executable");
         opened_path_ = found.path;
+        opened_node_ = found.node;
         image_.files.push_back(files_.open(*found.node));
         return image_.files.back().number() >= 0 || fail(kCallNotSimulated, path, "cannot be read");
     }
@@ -135,7 +138,8 @@ class ImageLoader {
                                    ((part.p_flags & PF_X) != 0 ? PROT_EXEC : 0);
             image_.segments.push_back(
                 {{base + part.p_vaddr, part.p_offset, part.p_filesz, part.p_memsz, protection},
-                 file.number()});
+                 file.number(),
+                 RealFiles::random_instructions_in(*opened_node_)});
         }
         if (head.e_ident[EI_CLASS] == ELFCLASS64 && head.e_machine == EM_X86_64 &&
             elf.headers != 0 &&
@@ -185,6 +189,7 @@ class ImageLoader {
     ProgramCommand command_;
     ProgramImage image_;
     std::string opened_path_;
+    const RealFiles::Node* opened_node_ = nullptr;
     LoadFailure failure_{};
 };
 

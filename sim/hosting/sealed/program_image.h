@@ -23,10 +23,13 @@ struct ProgramCommand {
 };
 
 struct ProgramImage {
-    std::string path;  // of the executable, without links
+    std::string path;       // of the executable, without links
+    std::string name = {};  // of its first thread
+    std::vector<std::string> words = {};
     struct Segment {
         Start::Segment place;
         int file;  // one of `files`
+        RandomInstructions random;
     };
     std::vector<Segment> segments = {};
     std::vector<OwnedDescriptor> files = {};

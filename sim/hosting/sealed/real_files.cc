@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstring>
 #include <filesystem>
 #include <set>
 #include <span>
@@ -18,7 +19,6 @@
 #include "core/base/hash.h"
 #include "core/base/text.h"
 #include "sim/hosting/linux/system_call.h"
-#include "sim/hosting/sealed/channel.h"
 #include "sim/hosting/sealed/library_folders.h"
 
 namespace wavetank {
@@ -99,11 +99,16 @@ struct stat shown_status(const std::string& path, mode_t mode, off_t size, times
     return status;
 }
 
+using FileVersion = std::tuple<std::string, off_t, time_t, long>;
+FileVersion version_of(const RealFiles::Node& file) {
+    return {file.real, file.status.st_size, file.status.st_mtim.tv_sec,
+            file.status.st_mtim.tv_nsec};
+}
+
 // A runtime has hundreds of megabytes, so the hashes outlive the runs.
 uint64_t hash_of_file(const RealFiles::Node& file) {
-    static std::map<std::tuple<std::string, off_t, time_t, long>, uint64_t> known;
-    const auto [place, is_new] = known.try_emplace(
-        {file.real, file.status.st_size, file.status.st_mtim.tv_sec, file.status.st_mtim.tv_nsec});
+    static std::map<FileVersion, uint64_t> known;
+    const auto [place, is_new] = known.try_emplace(version_of(file));
     if (!is_new) return place->second;
     const OwnedDescriptor opened(::open(file.real.c_str(), O_RDONLY | O_CLOEXEC));
     BytesHash hash;
@@ -113,7 +118,47 @@ uint64_t hash_of_file(const RealFiles::Node& file) {
     return place->second = hash.value();
 }
 
+// libstdc++ has `rdrand eax` or `rdseed eax`, and then stores eax. Other files are left alone,
+// because these bytes could also be data, or the middle of other instructions.
+sealed::RandomInstructions find_random_instructions(std::string_view bytes) {
+    const auto find = [&](std::string_view part, std::size_t from) {
+        const void* found = ::memmem(&bytes[0] + from, bytes.size() - from, &part[0], part.size());
+        return found == nullptr ? bytes.npos
+                                : std::size_t(static_cast<const char*>(found) - &bytes[0]);
+    };
+    sealed::RandomInstructions found{};
+    if (find("random_device::random_device(", 0) == bytes.npos) return found;
+    for (const std::string_view code : {"\x0f\xc7\xf0\x89", "\x0f\xc7\xf8\x89"}) {
+        for (std::size_t at = 0; (at = find(code, at)) < bytes.size() - code.size(); ++at) {
+            const bool stores_eax = (bytes[at + code.size()] & 0xb8) == 0;
+            if (stores_eax && found.count < std::ssize(found.offsets))
+                found.offsets[found.count++] = at;
+        }
+    }
+    return found;
+}
+
 }  // namespace
+
+// As the hashes, the results outlive the runs.
+sealed::RandomInstructions RealFiles::random_instructions_in(const Node& file) {
+    static std::map<FileVersion, sealed::RandomInstructions> known;
+    const auto [place, is_new] = known.try_emplace(version_of(file));
+    if (!is_new) return place->second;
+    const OwnedDescriptor opened(::open(file.real.c_str(), O_RDONLY | O_CLOEXEC));
+    struct stat status {};
+    ::fstat(opened.number(), &status);
+    const auto size = static_cast<std::size_t>(status.st_size);
+    void* const bytes = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, opened.number(), 0);
+    if (bytes == MAP_FAILED) return {};
+    place->second = find_random_instructions({static_cast<const char*>(bytes), size});
+    ::munmap(bytes, size);
+    return place->second;
+}
+
+RealFiles::Node RealFiles::make_up(const std::string& path, mode_t type, const std::string& text) {
+    return {.path = path, .text = text, .status = shown_status(path, type, std::ssize(text))};
+}
 
 RealFiles::RealFiles(const std::vector<ReadablePath>& named, OnOpened on_opened)
     : on_opened_(std::move(on_opened)) {
@@ -204,19 +249,12 @@ std::optional<RealFiles::Node> RealFiles::make_node(const std::string& path) con
         node.status = shown_status(path, status.st_mode, status.st_size, status.st_mtim);
         return node;
     }
-    if (const std::optional<std::string> text = made_up_file(path)) {
-        node.text = *text;
-        node.status = shown_status(path, S_IFREG, std::ssize(*text));
-        return node;
-    }
+    if (const std::optional<std::string> text = made_up_file(path))
+        return make_up(path, S_IFREG, *text);
     if (const auto* link = std::ranges::find(kMadeUpLinks, path, &MadeUpLink::first);
-        link != std::end(kMadeUpLinks)) {
-        node.text = link->second;
-        node.status = shown_status(path, S_IFLNK, std::ssize(node.text));
-        return node;
-    }
-    if (path == kDescriptorsFolder)
-        return Node{.path = path, .status = shown_status(path, S_IFDIR, 0)};
+        link != std::end(kMadeUpLinks))
+        return make_up(path, S_IFLNK, std::string(link->second));
+    if (path == kDescriptorsFolder) return make_up(path, S_IFDIR, "");
     if (lies_in_one_of(path, kSimulatedPaths)) return std::nullopt;
     // The folders on the way to a readable path have nothing else.
     const auto leads_to_readable = [&](std::string_view folder) {

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "core/process/descriptor.h"
+#include "sim/hosting/sealed/channel.h"
 
 namespace wavetank {
 
@@ -78,6 +79,10 @@ class RealFiles {
     std::vector<std::string> names_in(Node& folder);
     // Null if the path is the simulated Linux's. Requires a path as `Found` has it.
     Node* node_at(const std::string& path);
+    // A node that is in no folder. `text` is as in Node.
+    static Node make_up(const std::string& path, mode_t type, const std::string& text);
+    // Requires a regular file.
+    static sealed::RandomInstructions random_instructions_in(const Node& file);
     // True if the machine has a file at this path, and a process that looks for it probably needs
     // it.
     static bool is_withheld(const std::string& path);

@@ -1,8 +1,8 @@
 // One unchanged executable, as a real process that reaches nothing but its node's simulated Linux
 // and some real files that it may read. Its threads, signals, clocks and chance come from the seed.
 //
-// The process runs only inside `run`. Several processes can share one simulated Linux: each has its
-// own descriptors and working folder. README.md describes the parts.
+// A SealedProcess is a tree: that first process with all its descendants. They run only inside
+// `run`. Several trees can share one simulated Linux. README.md describes the parts.
 #pragma once
 
 #include <array>
@@ -45,6 +45,10 @@ class ProcessHost {
     virtual void on_doing_without(const std::string& /*feature*/) {}
 };
 
+// The processes of one machine. Trees with the same table see and can signal each other.
+class ProcessTable;
+std::shared_ptr<ProcessTable> make_process_table();
+
 struct ProcessSetup {
     // The first word is the program or script. Without a slash, it is searched in the PATH of
     // `environment`. All paths are those that the process sees.
@@ -52,15 +56,21 @@ struct ProcessSetup {
     std::vector<std::string> environment = {};  // NAME=value; it gets no others
     std::string working_folder = "/data";
     uint64_t seed = 0;
-    // Differs between the processes of a node, and is not zero. The tokens of the process are those
-    // whose upper 32 bits are this number.
+    // Differs between the living trees of a node, and lies between 1 and 65535. The upper 32 bits
+    // of a token name one process: they are this number, plus a multiple of 65536 for a descendant.
     uint32_t number = 1;
-    int id = 1000;           // what getpid returns; its threads have the next numbers
+    // What getpid returns. With a shared table, it is a multiple of 10000 that no living tree has.
+    // Threads and children never get such an id.
+    int id = 1000;
     bool has_input = false;  // otherwise its standard input is /dev/null
     // So much real CPU time without any system call is a busy loop.
     Duration busy_limit = seconds(5);
     MachineSettings machine = {};  // only its limits are used
     Duration start_delay = {};     // before its first instruction
+    // The end of the first process is the end of the tree. Otherwise the first one may be a
+    // launcher, which exits with status 0 and leaves a daemon; README.md says when that has ended.
+    bool ends_with_first = false;
+    std::shared_ptr<ProcessTable> table = {};  // null: one of its own
 };
 
 struct SealedEnd {
@@ -69,7 +79,7 @@ struct SealedEnd {
         Signal,        // `code` is the signal that ended it
         NotSimulated,  // this and the following ones are no fault of the program
         BusyLoop,
-        OverLimit,  // of memory, disk or output
+        OverLimit,  // of memory, disk, output or processes
         Lost,       // the real machine has killed it, or lacks a resource
     };
     Kind kind = Kind::Exit;
@@ -90,31 +100,28 @@ class SealedProcess {
     // program cannot be loaded.
     static Result<std::unique_ptr<SealedProcess>> start(ProcessHost& host, RealFiles& files,
                                                         const ProcessSetup& setup);
-    // Kills the real process. It does not call the host, whose simulated Linux may be gone.
+    // Kills the real processes. It does not call the host, whose simulated Linux may be gone.
     virtual ~SealedProcess() = default;
 
     // Continues the calls that wait, and runs until all threads wait again. Call it when one of its
     // tokens is woken, at next_timer(), and after anything else on the node has made calls. A
     // needless call is cheap. Returns true if the process has run, which may have woken others.
     virtual bool run() = 0;
-    // After `run`, it is later than now.
+    // After `run`, it is later than now, until another tree signals this one.
     virtual Instant next_timer() const = 0;
 
     // Requires `has_input`. The bytes wait without a limit, and reach the process in `run`.
     virtual void write_input(std::string_view bytes) = 0;
 
-    // Ends it as SIGKILL does, while its node goes on: its descriptors are closed.
+    // Ends all its processes as SIGKILL does, while its node goes on: their descriptors are closed.
     virtual void kill() = 0;
-    // Nothing while it lives. Afterwards its descriptors are closed, and its last line is reported.
+    // Nothing while it lives. Afterwards all its processes are gone, their descriptors are closed,
+    // and their last lines are reported.
     virtual const std::optional<SealedEnd>& end() const = 0;
 };
 
 // What this machine lacks for sealed processes, as a sentence. It starts one process to find out.
 std::optional<Error> missing_for_sealed_processes();
-
-// False if this processor cannot trap cpuid. A program then sees that it has rdrand, and its runs
-// do not repeat if it uses that, as std::random_device of libstdc++ does.
-bool can_hide_rdrand();
 
 // Of the processor's features as a process sees them.
 uint64_t digest_of_processor();

@@ -163,15 +163,9 @@ std::string learn_from_lines(const Executable& executable, const Observed& seen,
 worker::TriedExecutable try_here(const SystemSetup& system, TrialDate& date, bool has_rounds,
                                  const LiveReport& report) {
     worker::TriedExecutable tried;
-    const MachineForExecutables machine = try_machine();
-    if (machine.missing) {
-        tried.set_error("--exec: " + machine.missing->message);
+    if (const std::optional<Error> missing = missing_for_executables()) {
+        tried.set_error("--exec: " + missing->message);
         return tried;
-    }
-    if (!machine.hides_rdrand) {
-        tried.add_warnings(
-            "this processor cannot hide its instruction rdrand, so the runs of a server that uses "
-            "it, as std::random_device does, do not repeat");
     }
     const Observed seen = observe(system, date, has_rounds, report);
     const ExecutableFacts& facts = seen.facts;

@@ -178,7 +178,6 @@ part_saved() {
     says "--exec '\./mine \{id\}"
     local failure=(failures/power_cuts-seed-*)
     ends 1 run "${failure[0]}"
-    sed -i '/cannot hide its instruction rdrand/d' out err # only some processors can
     is_silent_on 'warning'
     (cd .. && ends 64 run "project/${failure[0]}" && says 'first do cd .*/project')
     server mine

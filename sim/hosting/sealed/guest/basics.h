@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstdint>
+#include <ctime>
 
 #include "sim/hosting/sealed/channel.h"
 
@@ -14,6 +15,7 @@ namespace wavetank::sealed {
 
 inline constexpr int64_t kNanosPerSecond = 1'000'000'000;
 inline constexpr int64_t kNanosPerClockRead = 40;
+inline constexpr int kUser = 1000;  // as in the simulated Linux
 // A thread that only reads the clock yields after so many reads.
 inline constexpr int64_t kClockReadsMax = 256;
 
@@ -75,6 +77,18 @@ template <class Size>
 void clear_bytes(void* to, Size count) {
     auto left = static_cast<std::size_t>(count);
     __asm__ volatile("rep stosb" : "+D"(to), "+c"(left) : "a"(0) : "memory");
+}
+// Null is valid.
+inline bool is_valid(const timespec* time) {
+    return time == nullptr ||
+           (time->tv_sec >= 0 && time->tv_nsec >= 0 && time->tv_nsec < kNanosPerSecond);
+}
+// No run lasts longer than the limit, and sums with it do not overflow.
+inline int64_t nanos_of(const timespec& span) {
+    return least<int64_t>(span.tv_sec, int64_t{1} << 32) * kNanosPerSecond + span.tv_nsec;
+}
+inline timespec timespec_of_nanos(int64_t nanos) {
+    return {nanos / kNanosPerSecond, nanos % kNanosPerSecond};
 }
 // With its final zero.
 inline long size_of_text(const char* text) {

@@ -6,12 +6,13 @@
 #include <sys/socket.h>
 #include <sys/time.h>
 
-#include "sim/hosting/sealed/call_shapes.h"
-#include "sim/hosting/sealed/guest/general_calls.h"
+#include "sim/hosting/sealed/guest/children.h"
 #include "sim/hosting/sealed/guest/host_link.h"
 #include "sim/hosting/sealed/guest/memory.h"
 #include "sim/hosting/sealed/guest/signals.h"
+#include "sim/hosting/sealed/guest/timers.h"
 #include "sim/hosting/sealed/guest/transfers.h"
+#include "sim/hosting/sealed/slot_shape.h"
 
 namespace wavetank::sealed {
 namespace {
@@ -20,10 +21,12 @@ using Kind = Argument::Kind;
 
 // The guest's side of a slot.
 struct HostCall {
-    Thread* thread;    // null: the slot is free
-    TrappedCall call;  // as the program has made it
-    int index;
-    long used_bytes;
+    Thread* thread;     // null: the slot is free
+    TrappedCall whole;  // as the program has made it
+    long item;          // of a batch; those before it have succeeded
+    TrappedCall call;   // for this item, as ByteTransfer has it
+    int index;          // of the slot
+    long used_bytes;    // of the slot
     bool is_transfer;
     ByteTransfer transfer;
     struct Output {
@@ -98,6 +101,7 @@ bool pass_argument(HostCall& own, int i, Argument argument) {
             if (!is_null) own.pass(i, argument.size, argument.is_written);
             return !is_null || argument.kind == Kind::OptionalStruct;
         case Kind::Descriptor:
+        case Kind::NewDescriptor:
             forget_hint(static_cast<int>(values[i]));
             return true;
         default:
@@ -105,22 +109,46 @@ bool pass_argument(HostCall& own, int i, Argument argument) {
     }
 }
 
+long pass_message(HostCall& own, const msghdr& message) {
+    auto& head = *reinterpret_cast<MessageHead*>(own.room(4, sizeof(MessageHead)));
+    const bool sends = own.transfer.writes;
+    if (sends && message.msg_controllen > sizeof head.control) return -ENOBUFS;
+    head.name_bytes =
+        message.msg_name == nullptr ? 0 : least<uint32_t>(message.msg_namelen, sizeof head.name);
+    head.control_bytes = static_cast<uint32_t>(least(message.msg_controllen, sizeof head.control));
+    if (sends) copy_bytes(head.name, message.msg_name, head.name_bytes);
+    if (sends) copy_bytes(head.control, message.msg_control, head.control_bytes);
+    return 0;
+}
+
+void copy_received_message(const HostCall& own, msghdr& message) {
+    const auto& head = *reinterpret_cast<MessageHead*>(own.bytes() + own.slot().arguments[4]);
+    if (message.msg_name != nullptr) {
+        copy_bytes(message.msg_name, head.name, least(head.name_bytes, message.msg_namelen));
+        message.msg_namelen = head.name_bytes;
+    }
+    copy_bytes(message.msg_control, head.control, head.control_bytes);
+    message.msg_controllen = head.control_bytes;
+    message.msg_flags = head.flags;
+}
+
 long pass_arguments(HostCall& own) {
     Slot& slot = own.slot();
-    const CallShape shape = shape_of(slot.number, slot.arguments[1]);
+    const CallShape shape = shape_in_slot(slot.number, slot.arguments[1]);
     if (own.is_transfer) {
         if (own.transfer.parts == nullptr && slot.arguments[1] == 0 && slot.arguments[2] != 0)
             return -EFAULT;
         if (!own.transfer.writes)
             slot.arguments[2] = as_word(least<uint64_t>(own.call.word(2), kSlotBytes - kPageBytes));
         char* const bytes = own.room(1, slot.arguments[2]);
-        if (own.transfer.writes) own.transfer.gather(bytes);
+        // The result of io_submit does not say how many bytes it has read, so all return.
+        if (own.transfer.writes || slot.number == SYS_io_submit) own.transfer.gather(bytes);
     }
     for (int i = 0; i < 6; ++i) {
         if (!(own.is_transfer && i == 1) && !pass_argument(own, i, shape.arguments[i]))
             return -EFAULT;
     }
-    if (slot.number == SYS_dup2 || slot.number == SYS_dup3) forget_hint(own.call.integer(1));
+    if (own.transfer.message != nullptr) return pass_message(own, *own.transfer.message);
     if (slot.number == SYS_close_range) clear_bytes(channel().hints, sizeof channel().hints);
     return 0;
 }
@@ -136,8 +164,8 @@ void pass_program(HostCall& own) {
         }
         own.slot().arguments[list] = count;
     }
-    own.slot().arguments[3] = as_word(me().blocked_signals);
-    own.slot().arguments[4] = as_word(ignored_signals());
+    keep_signals(channel().start.kept);
+    keep_alarm(channel().start.kept);
 }
 
 // --- Calls that wait for several descriptors. The host knows only poll and epoll_pwait. ---
@@ -240,11 +268,11 @@ long end_select(const HostCall& own) {
 
 long copy_results(const HostCall& own, long result) {
     if (is_select(own.call)) return end_select(own);
-    if (own.is_transfer && !own.transfer.writes)
-        own.transfer.scatter(own.bytes(), least(result, own.slot().arguments[2]));
-    if (own.transfer.sent_bytes != nullptr) {
-        *own.transfer.sent_bytes = static_cast<unsigned>(result);
-        return 1;
+    if (own.is_transfer && !own.transfer.writes) {
+        const long size = own.slot().arguments[2];
+        own.transfer.scatter(own.bytes(),
+                             own.call.number == SYS_io_submit ? size : least(result, size));
+        if (own.transfer.message != nullptr) copy_received_message(own, *own.transfer.message);
     }
     for (int i = 0; i < own.output_count; ++i) {
         const auto& [to, from, size, item_bytes] = own.outputs[i];
@@ -255,18 +283,24 @@ long copy_results(const HostCall& own, long result) {
 
 long result_of(const HostCall& own) {
     const Slot& slot = own.slot();
-    const bool may_signal =
-        slot.number == SYS_write || slot.number == SYS_sendfile ||
-        (slot.number == SYS_sendto && (own.call.integer(3) & MSG_NOSIGNAL) == 0);
-    if (slot.result == -EPIPE && may_signal) send_signal(own.thread, SIGPIPE);
+    const bool may_signal = slot.number == SYS_write || slot.number == SYS_sendfile ||
+                            ((slot.number == SYS_sendto || slot.number == SYS_sendmsg) &&
+                             (own.call.integer(3) & MSG_NOSIGNAL) == 0);
+    if (slot.result == -EPIPE && may_signal)
+        send_signal(own.thread, {SIGPIPE, SI_USER, channel().id});
     if (slot.result < 0) return slot.result;
     switch (slot.number) {
         case SYS_mmap: {
-            const int file = receive_descriptor();
-            const long address = map_memory(own.call, file, slot.result);
-            system_call(SYS_close, file);
+            const SentFile file = receive_file();
+            const long address = map_memory(own.call, &file, slot.result);
+            system_call(SYS_close, file.descriptor);
             return address;
         }
+        case SYS_clone:
+            guest_check(own.thread == &me());
+            return split_off_child(own.call, static_cast<int>(slot.result));
+        case SYS_io_destroy:
+            return unmap_memory(own.call.word(0), kPageBytes);
         case SYS_mprotect:
             return protect_memory(own.call);
         case SYS_mremap:
@@ -306,17 +340,49 @@ long lay_out(HostCall& own, const Timeout& timeout) {
         slot.arguments[0] = part.at_host;
         slot.arguments[1] = part.size;
         if (call.number == SYS_mremap) slot.arguments[3] = MREMAP_MAYMOVE;
+        if (call.number == SYS_mremap && part.is_pinned) slot.arguments[1] = 0;  // makes a copy
+    } else if (call.number == SYS_io_setup) {
+        // A context is an address. libaio reads there, and finds no ring of events.
+        if (call.integer(0) <= 0 || *call.pointer<long>(1) != 0) return -EINVAL;
+        slot.arguments[1] = *call.pointer<long>(1) = map_memory(
+            {SYS_mmap, {0, kPageBytes, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS}}, nullptr, 0);
+    } else if (call.number == SYS_io_getevents) {  // an output has its size behind it
+        slot.arguments[1] = call.arguments[3];
+        slot.arguments[3] = call.arguments[1];
     }
     return pass_arguments(own);
+}
+
+// Returns zero if the host is asked, or else the error.
+long ask_host(HostCall& own, const ByteTransfer& transfer, bool is_transfer,
+              const Timeout& timeout) {
+    own = {own.thread, own.whole, own.item, transfer.call, own.index, 0, is_transfer, transfer};
+    const long error = lay_out(own, timeout);
+    if (error == 0) add_note(GuestNote::Kind::Call, own.index, 0);
+    return error;
+}
+
+// Returns the result of the whole call, or kBlocked if the host is asked for its next item.
+long after_item(HostCall& own, long result) {
+    if (!store_result_in_batch(own.whole, own.item, result)) return result;
+    if (result < 0) return own.item > 0 ? own.item : result;
+    const bool is_short = own.call.number == SYS_sendto && result < own.call.arguments[2];
+    if (++own.item == size_of_batch(own.whole) || is_short) return own.item;
+    ByteTransfer transfer{};
+    as_transfer(item_of_batch(own.whole, own.item), transfer);
+    return ask_host(own, transfer, true, {}) == 0 ? kBlocked : own.item;
 }
 
 }  // namespace
 
 long begin_host_call(TrappedCall call) {
-    call = generalized(call);
+    generalize(call);
+    if (size_of_batch(call) <= 0) return size_of_batch(call) == 0 ? 0 : -EINVAL;
     ByteTransfer transfer{};
-    const bool is_transfer = as_transfer(call, transfer);
-    if (long result = 0; is_transfer && answer_from_hint(transfer, result)) return result;
+    const bool is_transfer = as_transfer(item_of_batch(call, 0), transfer);
+    const bool is_batch = call.number == SYS_sendmmsg || call.number == SYS_recvmmsg;
+    if (long result = 0; is_transfer && !is_batch && answer_from_hint(transfer, result))
+        return result;
     const Timeout timeout = timeout_of(call);
     if (call.number == SYS_epoll_pwait && timeout.is_zero && call.integer(2) > 0) {
         const Hint* hint = hint_for(call.integer(0));
@@ -325,29 +391,52 @@ long begin_host_call(TrappedCall call) {
     int index = 0;
     while (host_calls[index].thread != nullptr) ++index;
     HostCall& own = host_calls[index];
-    own = {nullptr, transfer.call, index, 0, is_transfer, transfer, {}, 0};
-    if (const long error = lay_out(own, timeout)) return error;
+    own.whole = call;
+    own.item = 0;
+    own.index = index;
+    if (const long error = ask_host(own, transfer, is_transfer, timeout)) return error;
     own.thread = &me();
     me().slot = index;
-    add_note(GuestNote::Kind::Call, index, 0);
     block(Thread::State::OnHost, timeout.is_zero ? WaitLimit{} : timeout.deadline, 0);
-    me().may_restart = own.slot().number != SYS_poll && own.slot().number != SYS_epoll_pwait;
+    me().may_restart = own.slot().number != SYS_poll && own.slot().number != SYS_epoll_pwait &&
+                       own.slot().number != SYS_io_getevents;
     return kBlocked;
 }
 
 void end_host_call(int slot) {
     HostCall& own = host_calls[slot];
-    if (own.slot().has_waited) own.thread->calls_without_wait = 0;
-    own.thread->wake(result_of(own));
+    guest_check(own.thread != nullptr && own.thread->state == Thread::State::OnHost);
+    Thread& thread = *own.thread;
+    if (own.slot().has_waited) thread.calls_without_wait = 0;
+    const long result = after_item(own, result_of(own));
+    if (result == kBlocked) return;
     own.thread = nullptr;
+    result == -EINTR&& own.slot().is_interrupted ? interrupt(thread) : thread.wake(result);
 }
 
-void cancel_host_call(const Thread& thread, bool is_timeout) {
+bool cancel_host_call(Thread& thread, bool is_timeout) {
     HostCall& own = host_calls[thread.slot];
+    Slot& slot = own.slot();
+    thread.may_restart &= !slot.has_timeout;
+    if (!slot.may_be_cancelled || own.item > 0) {
+        if (!slot.is_interrupted) add_note(GuestNote::Kind::Interrupt, thread.slot, 0);
+        slot.is_interrupted = true;
+        return false;
+    }
     add_note(GuestNote::Kind::Cancel, thread.slot, 0);
     if (is_timeout) copy_results(own, 0);
-    own.thread->calls_without_wait = 0;
+    thread.calls_without_wait = 0;
     own.thread = nullptr;
+    return true;
+}
+
+void forget_host_call(const Thread& thread) {
+    host_calls[thread.slot].thread = nullptr;
+}
+
+bool must_run_alone(const Thread& thread) {
+    const long number = host_calls[thread.slot].call.number;
+    return number == SYS_clone || number == SYS_execve;
 }
 
 }  // namespace wavetank::sealed

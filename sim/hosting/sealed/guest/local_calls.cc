@@ -6,17 +6,18 @@
 #include <sys/resource.h>
 #include <sys/times.h>
 
+#include "sim/hosting/sealed/guest/children.h"
 #include "sim/hosting/sealed/guest/host_calls.h"
 #include "sim/hosting/sealed/guest/host_link.h"
 #include "sim/hosting/sealed/guest/memory.h"
 #include "sim/hosting/sealed/guest/signals.h"
+#include "sim/hosting/sealed/guest/timers.h"
 
 namespace wavetank::sealed {
 namespace {
 
 // In place of a result: the call is for somebody else.
 constexpr long kNotHere = -6001;
-constexpr int kUser = 1000;  // as in the simulated Linux
 
 int64_t process_cpu_nanos = 0;
 
@@ -36,11 +37,11 @@ timespec reading_of(int id) {
                           : id < 0 || id == CLOCK_THREAD_CPUTIME_ID ? me().cpu_nanos
                           : is_wall_clock(id) ? channel().now + channel().wall_ahead
                                               : channel().now;
-    return {nanos / kNanosPerSecond, nanos % kNanosPerSecond};
+    return timespec_of_nanos(nanos);
 }
 
 long begin_sleep(int id, bool is_absolute, const timespec& value, timespec* rest) {
-    if (value.tv_sec < 0 || value.tv_nsec < 0 || value.tv_nsec >= kNanosPerSecond) return -EINVAL;
+    if (!is_valid(&value) || id > CLOCK_TAI) return -EINVAL;
     block(Thread::State::Asleep,
           is_absolute ? WaitLimit::at(&value, is_wall_clock(id)) : WaitLimit::after(&value), 0);
     me().rest_of_sleep = is_absolute ? nullptr : rest;
@@ -56,9 +57,11 @@ long on_clock_call(const TrappedCall& call) {
             return begin_sleep(call.integer(0), (call.integer(1) & TIMER_ABSTIME) != 0,
                                *call.pointer<timespec>(2), call.pointer<timespec>(3));
         case SYS_clock_gettime:
+            if (call.integer(0) > CLOCK_TAI) return -EINVAL;
             *call.pointer<timespec>(1) = reading_of(call.integer(0));
             return 0;
         case SYS_clock_getres:
+            if (call.integer(0) > CLOCK_TAI) return -EINVAL;
             if (auto* resolution = call.pointer<timespec>(1)) *resolution = {0, 1};
             return 0;
         case SYS_gettimeofday: {
@@ -86,7 +89,7 @@ long on_memory_call(const TrappedCall& call) {
     };
     switch (call.number) {
         case SYS_mmap:
-            return (call.integer(3) & MAP_ANONYMOUS) != 0 ? map_memory(call, -1, 0) : kNotHere;
+            return (call.integer(3) & MAP_ANONYMOUS) != 0 ? map_memory(call, nullptr, 0) : kNotHere;
         case SYS_munmap:
             return unmap_memory(call.word(0), call.word(1));
         case SYS_mremap:
@@ -118,15 +121,16 @@ long fill_with_chance(char* to, long size) {
 }
 
 long on_prctl(const TrappedCall& call) {
+    auto& name = shown_of_me().name;
     switch (call.integer(0)) {
         case PR_SET_NAME:
-            copy_bytes(me().name, call.pointer(1),
-                       least(size_of_text(call.pointer(1)), as_word(sizeof me().name) - 1));
+            clear_bytes(name, sizeof name);
+            copy_bytes(name, call.pointer(1),
+                       least(size_of_text(call.pointer(1)), as_word(sizeof name) - 1));
             return 0;
         case PR_GET_NAME:
-            copy_bytes(call.pointer(1), me().name, sizeof me().name);
+            copy_bytes(call.pointer(1), name, sizeof name);
             return 0;
-        case PR_SET_PDEATHSIG:
         case PR_SET_DUMPABLE:
         case PR_SET_KEEPCAPS:
         case PR_SET_TIMERSLACK:
@@ -148,9 +152,13 @@ long on_thread_call(const TrappedCall& call) {
         case SYS_futex:
             return on_futex(call);
         case SYS_sched_yield:
-            return yield_thread();
+            return yield_thread(0);
         case SYS_clone:
-            return (call.word(0) & CLONE_THREAD) != 0 ? start_thread(call) : kNotHere;
+            return (call.word(0) & CLONE_THREAD) != 0 ? start_thread(call) : begin_child(call);
+        case SYS_fork:
+            return begin_child({SYS_clone, {SIGCHLD}});
+        case SYS_vfork:
+            return begin_child({SYS_clone, {CLONE_VM | CLONE_VFORK | SIGCHLD}});
         case SYS_exit:
             return exit_thread(call.integer(0) & 0xff);
         case SYS_exit_group:
@@ -175,13 +183,12 @@ long on_thread_call(const TrappedCall& call) {
     }
 }
 
-// The process has no children, no competitors and no privileges.
+// The process has no competitors and no privileges.
 long on_harmless_call(const TrappedCall& call) {
     // clang-format off
     switch (call.number) {
-        case SYS_getpid: case SYS_getpgrp: case SYS_getpgid: case SYS_getsid: case SYS_setsid:
-            return channel().start.id;
-        case SYS_getppid: return 1;
+        case SYS_getpid: return channel().id;
+        case SYS_getppid: return channel().parent_id;
         case SYS_getuid: case SYS_geteuid: case SYS_getgid: case SYS_getegid: return kUser;
         case SYS_getresuid: case SYS_getresgid:
             *call.pointer<int>(0) = *call.pointer<int>(1) = *call.pointer<int>(2) = kUser;
@@ -190,13 +197,13 @@ long on_harmless_call(const TrappedCall& call) {
         case SYS_getcpu: return clear_answer(call, 0, sizeof(int)) + clear_answer(call, 1, sizeof(int));
         case SYS_sched_getparam: return clear_answer(call, 1, sizeof(int));
         case SYS_getpriority: return 20;  // stands for the priority zero
-        case SYS_wait4: case SYS_waitid: return -ECHILD;
+        case SYS_io_cancel: return -EINVAL;  // as for each request on a file
         case SYS_getxattr: case SYS_lgetxattr: case SYS_fgetxattr: return -ENODATA;
         case SYS_listxattr: case SYS_llistxattr: case SYS_flistxattr: case SYS_getgroups:
         case SYS_set_robust_list: case SYS_sched_setaffinity: case SYS_sched_getscheduler:
         case SYS_sched_setscheduler: case SYS_sched_setparam: case SYS_sched_get_priority_min:
         case SYS_sched_get_priority_max: case SYS_setpriority: case SYS_ioprio_set:
-        case SYS_ioprio_get: case SYS_setpgid: case SYS_mlock: case SYS_mlock2: case SYS_munlock:
+        case SYS_ioprio_get: case SYS_mlock: case SYS_mlock2: case SYS_munlock:
         case SYS_mlockall: case SYS_munlockall: case SYS_membarrier:
             return 0;
         // Older kernels and those without NUMA answer so, and runtimes then take another way.
@@ -210,14 +217,15 @@ long on_harmless_call(const TrappedCall& call) {
 
 }  // namespace
 
-long carry_out(const TrappedCall& call) {
+long carry_out(TrappedCall call) {
     process_cpu_nanos += charge_call();
     if (call.number != SYS_sched_yield) me().yields = 0;
     long result = on_thread_call(call);
     if (result == kNotHere) result = on_clock_call(call);
     if (result == kNotHere) result = on_memory_call(call);
     if (result == kNotHere) result = on_harmless_call(call);
-    if (result != kNotHere || on_signal_call(call, result)) return result;
+    if (result != kNotHere || on_signal_call(call, result) || on_timer_call(call, result))
+        return result;
     return begin_host_call(call);
 }
 

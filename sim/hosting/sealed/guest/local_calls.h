@@ -7,6 +7,6 @@
 namespace wavetank::sealed {
 
 // A call of me(). Returns its result, or kBlocked.
-long carry_out(const TrappedCall& call);
+long carry_out(TrappedCall call);
 
 }  // namespace wavetank::sealed

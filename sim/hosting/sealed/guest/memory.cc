@@ -88,7 +88,8 @@ class UsedAddresses {
 
 struct SharedFile {
     Range range;
-    long at_host;  // of its beginning
+    long at_host;            // of its beginning
+    bool is_pinned = false;  // see pin_shared_files
 
     Range part_in(Range other) const {
         return {greatest(range.begin, other.begin), least(range.end, other.end)};
@@ -114,10 +115,10 @@ void require_own(Range range) {
         not_simulated("uses fixed addresses above 0x680000000000, which is not simulated");
 }
 
-void add_shared_file(Range range, long at_host) {
+void add_shared_file(const SharedFile& file) {
     if (shared_file_count == kSharedFilesMax)
         not_simulated("maps more than 4096 files, which is not simulated");
-    shared_files[shared_file_count++] = {range, at_host};
+    shared_files[shared_file_count++] = file;
 }
 
 void forget_shared_files(Range gone, bool tells_host = true) {
@@ -125,24 +126,39 @@ void forget_shared_files(Range gone, bool tells_host = true) {
         const SharedFile file = shared_files[i];
         const Range part = file.part_in(gone);
         if (part.begin >= part.end) continue;
-        if (tells_host) {
+        if (tells_host && !file.is_pinned) {
             add_note(GuestNote::Kind::Unmap, static_cast<int>((part.end - part.begin) / kPageBytes),
                      file.at_host_of(part.begin));
         }
         shared_files[i] = shared_files[--shared_file_count];
         if (file.range.begin < part.begin)
-            add_shared_file({file.range.begin, part.begin}, file.at_host);
+            add_shared_file({{file.range.begin, part.begin}, file.at_host, file.is_pinned});
         if (part.end < file.range.end)
-            add_shared_file({part.end, file.range.end}, file.at_host_of(part.end));
+            add_shared_file(
+                {{part.end, file.range.end}, file.at_host_of(part.end), file.is_pinned});
     }
 }
 
-long map_at(Range range, int protection, int type, int file, uint64_t offset) {
+// Turns them into ud2, which start.cc emulates. The mapping is private, so the file is unchanged.
+void trap_random_instructions(Range range, int protection, const SentFile& file, uint64_t offset) {
+    for (int i = 0; i < file.random.count; ++i) {
+        const uint64_t address = range.begin + file.random.offsets[i] - offset + 1;
+        if (address < range.begin || address >= range.end) continue;
+        system_call(SYS_mprotect, page_below(address), kPageBytes, PROT_READ | PROT_WRITE);
+        *pointer_to(address) = 0x0b;
+        system_call(SYS_mprotect, page_below(address), kPageBytes, protection);
+    }
+}
+
+long map_at(Range range, int protection, int type, const SentFile* file, uint64_t offset) {
     require_own(range);
-    const int flags = type | MAP_FIXED | MAP_NORESERVE | (file < 0 ? MAP_ANONYMOUS : 0);
-    const long result = unless_out_of_memory(system_call(
-        SYS_mmap, range.begin, range.end - range.begin, protection, flags, file, offset));
+    const int flags = type | MAP_FIXED | MAP_NORESERVE | (file == nullptr ? MAP_ANONYMOUS : 0);
+    const long result =
+        unless_out_of_memory(system_call(SYS_mmap, range.begin, range.end - range.begin, protection,
+                                         flags, file == nullptr ? -1 : file->descriptor, offset));
     if (result < 0) return result;
+    if (file != nullptr && type == MAP_PRIVATE && (protection & PROT_EXEC) != 0)
+        trap_random_instructions(range, protection, *file, offset);
     used.add(range);
     forget_shared_files(range);
     return result;
@@ -155,16 +171,16 @@ void load_segment(const Start::Segment& segment) {
     const uint64_t end = page_above(segment.address + segment.memory_bytes);
     long result = 0;
     if (segment.file_bytes > 0) {
-        const int file = receive_descriptor();
-        result = map_at({begin, zeros}, segment.protection, MAP_PRIVATE, file,
+        const SentFile file = receive_file();
+        result = map_at({begin, zeros}, segment.protection, MAP_PRIVATE, &file,
                         page_below(segment.file_offset));
-        system_call(SYS_close, file);
+        system_call(SYS_close, file.descriptor);
         const bool has_zeros = segment.memory_bytes > segment.file_bytes;
         if (result >= 0 && has_zeros && (segment.protection & PROT_WRITE) != 0)
             clear_bytes(pointer_to(file_end), zeros - file_end);
     }
     if (result >= 0 && end > zeros)
-        result = map_at({zeros, end}, segment.protection, MAP_PRIVATE, -1, 0);
+        result = map_at({zeros, end}, segment.protection, MAP_PRIVATE, nullptr, 0);
     if (result < 0)
         end_process(GuestState::Lost, 0, "cannot be mapped into memory on this machine");
 }
@@ -174,12 +190,12 @@ void load_segment(const Start::Segment& segment) {
 void load_program() {
     const Start& start = channel().start;
     for (int i = 0; i < start.segment_count; ++i) load_segment(start.segments[i]);
-    map_at({kStackEnd - kStackBytes, kStackEnd}, PROT_READ | PROT_WRITE, MAP_PRIVATE, -1, 0);
+    map_at({kStackEnd - kStackBytes, kStackEnd}, PROT_READ | PROT_WRITE, MAP_PRIVATE, nullptr, 0);
     copy_bytes(pointer_to(start.stack_pointer), channel().bytes_of(0),
                kStackEnd - start.stack_pointer);
 }
 
-long map_memory(const TrappedCall& call, int file, long at_host) {
+long map_memory(const TrappedCall& call, const SentFile* file, long at_host) {
     constexpr uint64_t kEndOf32Bits = uint64_t{1} << 31;
     const int flags = call.integer(3);
     const bool is_fixed = (flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) != 0;
@@ -195,8 +211,12 @@ long map_memory(const TrappedCall& call, int file, long at_host) {
     }
     const long result =
         map_at({begin, begin + size}, call.integer(2), flags & MAP_TYPE, file, call.word(5));
-    if (result >= 0 && at_host != 0) add_shared_file({begin, begin + size}, at_host);
+    if (result >= 0 && at_host != 0) add_shared_file({{begin, begin + size}, at_host});
     return result;
+}
+
+void pin_shared_files() {
+    for (int i = 0; i < shared_file_count; ++i) shared_files[i].is_pinned = true;
 }
 
 SharedPart shared_part_of(uint64_t begin, uint64_t size) {
@@ -206,7 +226,8 @@ SharedPart shared_part_of(uint64_t begin, uint64_t size) {
         if (part.begin >= part.end) continue;
         if (found.at_host != 0)
             not_simulated("changes two mappings of files with one call, which is not simulated");
-        found = {shared_files[i].at_host_of(part.begin), as_word(part.end - part.begin)};
+        found = {shared_files[i].at_host_of(part.begin), as_word(part.end - part.begin),
+                 shared_files[i].is_pinned};
     }
     return found;
 }
@@ -227,7 +248,7 @@ long remap_memory(const TrappedCall& call, long at_host) {
     const int flags = call.integer(3);
     if (at_host != 0) {  // the host has moved its mapping, also if this call fails
         forget_shared_files(old, false);
-        add_shared_file(old, at_host);
+        add_shared_file({old, at_host});
     }
     if ((flags & ~(MREMAP_MAYMOVE | MREMAP_FIXED)) != 0 || size == 0 || old.begin == old.end)
         return -EINVAL;
@@ -247,7 +268,7 @@ long remap_memory(const TrappedCall& call, long at_host) {
     used.add({begin, begin + size});
     forget_shared_files(old, false);
     forget_shared_files({begin, begin + size});
-    if (at_host != 0) add_shared_file({begin, begin + size}, at_host);
+    if (at_host != 0) add_shared_file({{begin, begin + size}, at_host});
     return result;
 }
 
@@ -261,7 +282,10 @@ long protect_memory(const TrappedCall& call) {
 // When the kernel takes the pages of MADV_FREE depends on the machine, so it takes them at once.
 long advise_memory(const TrappedCall& call) {
     const int advice = call.integer(2);
-    if (advice != MADV_DONTNEED && advice != MADV_FREE && advice != MADV_REMOVE) return 0;
+    if (advice < 0 || call.word(0) % kPageBytes != 0) return -EINVAL;
+    if (advice != MADV_DONTNEED && advice != MADV_FREE && advice != MADV_REMOVE &&
+        advice != MADV_WIPEONFORK && advice != MADV_KEEPONFORK)
+        return 0;
     if (!used.is_used({call.word(0), call.word(0) + call.word(1)})) return -ENOMEM;
     if (advice == MADV_REMOVE && shared_part_of(call.word(0), call.word(1)).at_host != 0)
         not_simulated("makes the system call madvise with MADV_REMOVE, which is not simulated");
@@ -280,7 +304,7 @@ long move_heap_end(uint64_t wanted) {
     const Range change{page_above(heap_end), page_above(wanted)};
     if (wanted < kHeapAt || (change.end > change.begin && !used.is_free(change)))
         return as_word(heap_end);
-    if (change.end > change.begin) map_at(change, PROT_READ | PROT_WRITE, MAP_PRIVATE, -1, 0);
+    if (change.end > change.begin) map_at(change, PROT_READ | PROT_WRITE, MAP_PRIVATE, nullptr, 0);
     if (change.end < change.begin) unmap_memory(change.end, change.begin - change.end);
     heap_end = wanted;
     return as_word(heap_end);

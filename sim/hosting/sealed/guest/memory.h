@@ -1,20 +1,23 @@
 // The program's memory. It is real, but the guest chooses each address, so that it repeats.
 #pragma once
 
-#include "sim/hosting/sealed/guest/basics.h"
+#include "sim/hosting/sealed/guest/host_link.h"
 
 namespace wavetank::sealed {
 
 // Maps the program and its stack, as the channel's `start` describes them.
 void load_program();
 
-// mmap. `file` is a real descriptor, or negative. `at_host` is the simulated Linux's own mapping of
-// a shared file, or zero.
-long map_memory(const TrappedCall& call, int file, long at_host);
+// mmap. `file` is null for anonymous memory. `at_host` is the simulated Linux's own mapping of a
+// shared file, or zero.
+long map_memory(const TrappedCall& call, const SentFile* file, long at_host);
+// Before a fork. The host's present mappings then serve both processes, so neither may end them.
+void pin_shared_files();
 // The part of a range that lies in such a mapping, as the host has it. Zeros if there is none.
 struct SharedPart {
     long at_host;
     long size;
+    bool is_pinned;
 };
 SharedPart shared_part_of(uint64_t begin, uint64_t size);
 

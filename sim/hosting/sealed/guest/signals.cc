@@ -1,7 +1,5 @@
 #include "sim/hosting/sealed/guest/signals.h"
 
-#include <sys/time.h>
-
 #include "sim/hosting/sealed/guest/host_link.h"
 
 namespace wavetank::sealed {
@@ -33,16 +31,25 @@ struct HandlerFrame {
     siginfo_t info;
 };
 
-Action actions[kSignalsMax + 1];
-uint64_t pending_for_process = 0;
-uint64_t read_by_signalfd = 0;
-struct Alarm {
-    int signal = 0;  // zero: it does not exist
-    int64_t at = kNever;
-    int64_t period = 0;
+struct ProcessSignals {
+    Action actions[kSignalsMax + 1];
+    uint64_t ignored;  // follows from `actions`, also for those that are harmless by default
+    uint64_t pending;  // as Thread::pending_signals, for those that any thread may take
+    uint64_t read_by_signalfd;
 };
-// The first is that of setitimer, and the others are made by timer_create.
-Alarm alarms[4] = {{SIGALRM}};
+ProcessSignals own;
+ProcessSignals of_parent;  // during a child of vfork
+
+// The pending signals, in the order of their arrival. Only real-time signals are in it more than
+// once for one receiver.
+struct QueuedSignal {
+    int receiver;  // the id of a thread, or the negative id of the process
+    SentSignal signal;
+};
+constexpr int kQueuedMax = 4096;
+QueuedSignal queue[kQueuedMax];
+int queued = 0;
+
 volatile bool is_entering = false;
 
 int first_of(uint64_t signals) {
@@ -50,25 +57,64 @@ int first_of(uint64_t signals) {
 }
 
 bool is_ignored(int signal) {
-    const uint64_t handler = actions[signal].handler;
-    return handler == kIgnore || (handler == kDefault && (kHarmless & bit_of(signal)) != 0);
+    return (own.ignored & bit_of(signal)) != 0;
+}
+
+void show_reaping() {
+    const Action& action = own.actions[SIGCHLD];
+    channel().reaps_children = action.handler == kIgnore || (action.flags & SA_NOCLDWAIT) != 0;
+}
+
+void set_action(int signal, const Action& action) {
+    own.actions[signal] = action;
+    own.ignored &= ~bit_of(signal);
+    if (action.handler == kIgnore) own.ignored |= bit_of(signal);
+    if (action.handler == kDefault) own.ignored |= bit_of(signal) & kHarmless;
+    show_reaping();
+}
+
+uint64_t pending_for(const Thread& thread) {
+    return thread.pending_signals | own.pending;
 }
 
 uint64_t signals_for(const Thread& thread) {
-    return (thread.pending_signals | pending_for_process) &
-           (~thread.blocked_signals | thread.awaited_signals);
+    return pending_for(thread) & (~(thread.blocked_signals | own.ignored) | thread.awaited_signals);
 }
 
-void take(Thread& thread, int signal) {
+void remove_queued(int place) {
+    for (--queued; place < queued; ++place) queue[place] = queue[place + 1];
+}
+
+// The place of the first such signal from `place` on, or `queued`.
+int find_queued(int receiver, int signal, int place = 0) {
+    while (place < queued &&
+           (queue[place].receiver != receiver || queue[place].signal.number != signal))
+        ++place;
+    return place;
+}
+
+// Requires that it is pending for the thread or its process.
+SentSignal take(Thread& thread, int signal) {
     const bool is_own = (thread.pending_signals & bit_of(signal)) != 0;
-    (is_own ? thread.pending_signals : pending_for_process) &= ~bit_of(signal);
+    const int receiver = is_own ? thread.id : -channel().id;
+    const int place = find_queued(receiver, signal);
+    guest_check(place < queued);
+    const SentSignal taken = queue[place].signal;
+    remove_queued(place);
+    if (find_queued(receiver, signal, place) == queued)
+        (is_own ? thread.pending_signals : own.pending) &= ~bit_of(signal);
+    return taken;
 }
 
-siginfo_t info_of(int signal) {
+// The fields of the other kinds of signals lie at the same places.
+siginfo_t info_of(const SentSignal& signal) {
     siginfo_t info{};
-    info.si_signo = signal;
-    info.si_code = SI_TKILL;
-    info.si_pid = channel().start.id;
+    info.si_signo = signal.number;
+    info.si_code = signal.code;
+    info.si_pid = signal.sender;
+    if (signal.code != SI_KERNEL)
+        info.si_uid = static_cast<uid_t>(signal.code == SI_TIMER ? signal.overruns : kUser);
+    info.si_value.sival_ptr = pointer_to(signal.value);
     return info;
 }
 
@@ -81,11 +127,11 @@ void enter_handler(const siginfo_t& info) {
     constexpr long kRedZoneBytes = 128;
     constexpr long kDirectionFlag = 0x400;
     const int signal = info.si_signo;
-    Action& action = actions[signal];
+    const Action action = own.actions[signal];
     if (action.handler == kDefault) {
-        if ((kStopping & bit_of(signal)) != 0)
-            not_simulated("stops itself with a signal, which is not simulated");
-        end_process(GuestState::Signalled, signal);
+        if ((kStopping & bit_of(signal)) == 0) end_process(GuestState::Signalled, signal);
+        add_note(GuestNote::Kind::Stop, signal, 0);
+        return wait_for_host(channel().now);
     }
     Thread& thread = me();
     greg_t* const registers = thread.registers;
@@ -119,7 +165,7 @@ void enter_handler(const siginfo_t& info) {
     registers[REG_RDX] = as_word(&frame->context);
     registers[REG_RAX] = 0;
     registers[REG_EFL] &= ~kDirectionFlag;
-    if ((action.flags & SA_RESETHAND) != 0) action.handler = kDefault;
+    if ((action.flags & SA_RESETHAND) != 0) set_action(signal, {kDefault, action.flags});
 }
 
 long leave_handler() {
@@ -136,8 +182,10 @@ long change_action(const TrappedCall& call) {
     const auto* wanted = call.pointer<Action>(1);
     if (signal < 1 || signal > kSignalsMax) return -EINVAL;
     if (wanted != nullptr && (kUnblockable & bit_of(signal)) != 0) return -EINVAL;
-    const Action before = actions[signal];
-    if (wanted != nullptr) actions[signal] = *wanted;
+    const Action before = own.actions[signal];
+    if (wanted != nullptr) set_action(signal, *wanted);
+    while (wanted != nullptr && is_ignored(signal) && (pending_for(me()) & bit_of(signal)) != 0)
+        take(me(), signal);
     if (auto* old = call.pointer<Action>(2)) *old = before;
     return 0;
 }
@@ -170,127 +218,117 @@ long change_stack(const TrappedCall& call) {
 }
 
 long wait_for_signal(const TrappedCall& call) {
-    const uint64_t awaited = *call.pointer<uint64_t>(0);
+    const uint64_t awaited = *call.pointer<uint64_t>(0) & ~kUnblockable;
+    if (!is_valid(call.pointer<timespec>(2))) return -EINVAL;
     block(Thread::State::Asleep, WaitLimit::after(call.pointer<timespec>(2)), -EAGAIN);
     me().awaited_signals = awaited;
     return kBlocked;
 }
 
-long send_to_process(int process, int signal) {
-    const int own = channel().start.id;
-    if (process == own || process == -own || process == 0) return send_signal(nullptr, signal);
-    if (signal == 0) return -ESRCH;
-    not_simulated("sends a signal to another process (kill), which is not simulated");
-}
-
-long send_to_thread(int id, int signal) {
-    Thread* const thread = thread_with_id(id);
-    return thread == nullptr ? -ESRCH : send_signal(thread, signal);
-}
-
-long change_alarm(const itimerval* wanted, itimerval* before) {
-    constexpr int64_t kMicro = 1000;
-    const auto nanos_of = [](const timeval& span) {
-        return least<int64_t>(span.tv_sec, INT32_MAX) * kNanosPerSecond + span.tv_usec * kMicro;
-    };
-    const auto timeval_of = [](int64_t nanos) {
-        return timeval{nanos / kNanosPerSecond, nanos % kNanosPerSecond / kMicro};
-    };
-    Alarm& alarm = alarms[0];
-    const int64_t left = alarm.at == kNever ? 0 : greatest(alarm.at - channel().now, kMicro);
-    const itimerval old{timeval_of(alarm.period), timeval_of(left)};
-    if (wanted != nullptr) {
-        const int64_t first = nanos_of(wanted->it_value);
-        alarm.at = first == 0 ? kNever : channel().now + first;
-        alarm.period = nanos_of(wanted->it_interval);
+// kill, tkill, tgkill, and the two calls that also have a siginfo_t. False if the receiver is
+// another process.
+bool send_by_call(TrappedCall& call, long& result) {
+    const bool has_both_ids = call.number == SYS_tgkill || call.number == SYS_rt_tgsigqueueinfo;
+    const bool is_for_thread = has_both_ids || call.number == SYS_tkill;
+    const int id = call.integer(has_both_ids ? 1 : 0);
+    const int next = has_both_ids ? 2 : 1;
+    SentSignal signal{call.integer(next), is_for_thread ? SI_TKILL : SI_USER, channel().id};
+    if (call.number == SYS_rt_sigqueueinfo || call.number == SYS_rt_tgsigqueueinfo) {
+        const siginfo_t& info = *call.pointer<siginfo_t>(next + 1);
+        signal = {signal.number, info.si_code, info.si_pid, as_word(info.si_value.sival_ptr)};
     }
-    if (before != nullptr) *before = old;
-    return 0;
-}
-
-// Only for a timer that signals the process after a span of time, as Ruby's does.
-bool on_timer_call(const TrappedCall& call, long& result) {
-    result = 0;
-    if (call.number == SYS_timer_create) {
-        const auto* event = call.pointer<sigevent>(1);
-        const bool is_steady =
-            call.integer(0) == CLOCK_MONOTONIC || call.integer(0) == CLOCK_REALTIME;
-        if (!is_steady || event == nullptr || event->sigev_notify != SIGEV_SIGNAL) return false;
-        for (Alarm& alarm : alarms) {
-            if (alarm.signal != 0) continue;
-            alarm = {event->sigev_signo};
-            *call.pointer<int>(2) = static_cast<int>(&alarm - alarms);
-            return true;
-        }
+    Thread* const thread = thread_with_id(id);
+    const int process = has_both_ids ? call.integer(0) : channel().id;
+    if (signal.number < 0 || signal.number > kSignalsMax || (is_for_thread && id <= 0)) {
+        result = -EINVAL;
+    } else if (is_for_thread && process == channel().id) {
+        result = thread == nullptr ? -ESRCH : send_signal(thread, signal);
+    } else if (!is_for_thread && (id == channel().id || thread != nullptr)) {
+        result = send_signal(nullptr, signal);
+    } else {
+        if (is_for_thread && id != process)
+            not_simulated("signals a thread of another process, which is not simulated");
+        call = {SYS_kill, {id, signal.number, signal.code, signal.value}};
         return false;
     }
-    const int id = call.integer(0);
-    if (id < 1 || id >= static_cast<int>(sizeof alarms / sizeof *alarms) ||
-        alarms[id].signal == 0) {
-        result = -EINVAL;
-        return true;
-    }
-    Alarm& alarm = alarms[id];
-    if (call.number == SYS_timer_delete) {
-        alarm = {};
-        return true;
-    }
-    if (call.integer(1) != 0 || call.pointer<itimerspec>(3) != nullptr) return false;
-    const auto nanos_of = [](const timespec& span) {
-        return least<int64_t>(span.tv_sec, INT32_MAX) * kNanosPerSecond + span.tv_nsec;
-    };
-    const itimerspec& wanted = *call.pointer<itimerspec>(2);
-    const int64_t first = nanos_of(wanted.it_value);
-    alarm.at = first == 0 ? kNever : channel().now + first;
-    alarm.period = nanos_of(wanted.it_interval);
-    return true;
-}
-
-bool on_alarm_call(const TrappedCall& call, long& result) {
-    if (call.number == SYS_timer_create || call.number == SYS_timer_settime ||
-        call.number == SYS_timer_delete)
-        return on_timer_call(call, result);
-    if (call.number == SYS_alarm) {
-        const itimerval wanted{{}, {static_cast<uint32_t>(call.word(0)), 0}};
-        itimerval before{};
-        change_alarm(&wanted, &before);
-        result = before.it_value.tv_sec + (before.it_value.tv_usec > 0 ? 1 : 0);
-        return true;
-    }
-    const bool sets = call.number == SYS_setitimer;
-    if ((!sets && call.number != SYS_getitimer) || call.integer(0) != ITIMER_REAL) return false;
-    result = change_alarm(sets ? call.pointer<itimerval>(1) : nullptr,
-                          call.pointer<itimerval>(sets ? 2 : 1));
     return true;
 }
 
 }  // namespace
 
 void start_signals() {
+    const KeptOverExec& kept = channel().start.kept;
     for (int signal = 1; signal <= kSignalsMax; ++signal) {
-        if ((channel().start.ignored_signals & bit_of(signal)) != 0)
-            actions[signal].handler = kIgnore;
+        set_action(signal, {(kept.ignored_signals & bit_of(signal)) != 0 ? kIgnore : kDefault});
+        if ((kept.pending_signals & bit_of(signal)) != 0) send_signal(nullptr, {signal, SI_USER});
     }
 }
 
-uint64_t ignored_signals() {
-    uint64_t all = 0;
+void keep_signals(KeptOverExec& kept) {
+    kept.blocked_signals = me().blocked_signals;
+    kept.pending_signals = pending_for(me());
+    kept.ignored_signals = 0;
     for (int signal = 1; signal <= kSignalsMax; ++signal) {
-        if (actions[signal].handler == kIgnore) all |= bit_of(signal);
+        if (own.actions[signal].handler == kIgnore) kept.ignored_signals |= bit_of(signal);
     }
-    return all;
 }
 
-long send_signal(Thread* thread, int signal) {
-    if (signal < 0 || signal > kSignalsMax) return -EINVAL;
-    if (signal == 0) return 0;
-    const bool is_blocked =
-        ((thread != nullptr ? *thread : me()).blocked_signals & bit_of(signal)) != 0;
-    if (is_ignored(signal) && !is_blocked) return 0;
-    if (is_blocked && (read_by_signalfd & bit_of(signal)) != 0)
+void start_signals_of_child(bool is_of_vfork) {
+    if (is_of_vfork) of_parent = own;
+    if (!is_of_vfork) queued = 0;
+    own.pending = 0;
+    show_reaping();
+}
+
+void restore_signals_of_parent() {
+    for (int place = queued - 1; place >= 0; --place) {
+        if (queue[place].receiver == -me().id) remove_queued(place);
+    }
+    forget_signals_of(me());
+    own = of_parent;
+    show_reaping();
+}
+
+void forget_signals_of(const Thread& thread) {
+    for (int place = queued - 1; place >= 0; --place) {
+        if (queue[place].receiver == thread.id) remove_queued(place);
+    }
+}
+
+long send_signal(Thread* thread, SentSignal signal) {
+    constexpr int kFirstRealTime = 32;
+    if (signal.number == 0) return 0;
+    const uint64_t bit = bit_of(signal.number);
+    Thread* const first = thread != nullptr ? thread : thread_with_id(channel().id);
+    const bool is_blocked = ((first != nullptr ? *first : me()).blocked_signals & bit) != 0;
+    if (is_ignored(signal.number) && !is_blocked) return 0;
+    if (is_blocked && (own.read_by_signalfd & bit) != 0)
         not_simulated("gets a signal through signalfd, which is not simulated");
-    (thread != nullptr ? thread->pending_signals : pending_for_process) |= bit_of(signal);
-    return 0;
+    // Linux prefers the main thread, and Python runs its handlers only there.
+    if (!is_blocked && own.actions[signal.number].handler != kDefault) thread = first;
+    const int receiver = thread != nullptr ? thread->id : -channel().id;
+    for (int place = -1; (place = find_queued(receiver, signal.number, place + 1)) < queued;) {
+        SentSignal& earlier = queue[place].signal;
+        if (signal.code == SI_TIMER && earlier.code == SI_TIMER && earlier.sender == signal.sender)
+            return earlier.overruns += signal.overruns + 1;
+        if (signal.number < kFirstRealTime) return 0;
+    }
+    if (queued == kQueuedMax) return -EAGAIN;
+    queue[queued++] = {receiver, signal};
+    (thread != nullptr ? thread->pending_signals : own.pending) |= bit;
+    return signal.overruns;
+}
+
+void take_sent_signals() {
+    const int count = channel().signal_count;
+    channel().signal_count = 0;
+    for (int i = 0; i < count; ++i) {
+        const SentSignal& signal = channel().signals[i];
+        const bool is_of_stop = signal.number == SIGCHLD &&
+                                (signal.code == CLD_STOPPED || signal.code == CLD_CONTINUED);
+        if (!is_of_stop || (own.actions[SIGCHLD].flags & SA_NOCLDSTOP) == 0)
+            send_signal(nullptr, signal);
+    }
 }
 
 bool has_signal(const Thread& thread) {
@@ -299,32 +337,25 @@ bool has_signal(const Thread& thread) {
 
 void interrupt(Thread& thread) {
     constexpr long kBytesOfSyscall = 2;
-    const int signal = first_of(signals_for(thread));
-    take(thread, signal);
-    if ((thread.awaited_signals & bit_of(signal)) != 0) {
-        if (auto* info = pointer_to<siginfo_t>(thread.registers[REG_RSI])) *info = info_of(signal);
-        return thread.wake(signal);
+    if (has_signal(thread)) {
+        const int signal = first_of(signals_for(thread));
+        if ((thread.awaited_signals & bit_of(signal)) != 0) {
+            const siginfo_t taken = info_of(take(thread, signal));
+            if (auto* info = pointer_to<siginfo_t>(thread.registers[REG_RSI])) *info = taken;
+            return thread.wake(signal);
+        }
+        if ((thread.pending_signals & bit_of(signal)) == 0) {  // no other thread may take it now
+            const SentSignal taken = take(thread, signal);
+            queue[queued++] = {thread.id, taken};
+            thread.pending_signals |= bit_of(signal);
+        }
+        if (thread.rest_of_sleep != nullptr) *thread.rest_of_sleep = thread.deadline().rest();
+        const Action& action = own.actions[signal];
+        if (action.handler != kDefault && (!thread.may_restart || (action.flags & SA_RESTART) == 0))
+            return thread.wake(-EINTR);
     }
-    thread.pending_signals |= bit_of(signal);
-    if (thread.rest_of_sleep != nullptr) *thread.rest_of_sleep = thread.deadline().rest();
-    if (!thread.may_restart || (actions[signal].flags & SA_RESTART) == 0)
-        return thread.wake(-EINTR);
     thread.registers[REG_RIP] -= kBytesOfSyscall;
     thread.wake(thread.registers[REG_RAX]);
-}
-
-int64_t check_alarm() {
-    int64_t next = kNever;
-    for (Alarm& alarm : alarms) {
-        if (alarm.at <= channel().now) {
-            send_signal(nullptr, alarm.signal);
-            const int64_t late = channel().now - alarm.at;
-            alarm.at =
-                alarm.period == 0 ? kNever : alarm.at + (late / alarm.period + 1) * alarm.period;
-        }
-        next = least(next, alarm.at);
-    }
-    return next;
 }
 
 void set_temporary_mask(const uint64_t* mask) {
@@ -337,15 +368,16 @@ void set_temporary_mask(const uint64_t* mask) {
 void deliver_signals() {
     Thread& thread = me();
     thread.awaited_signals = 0;
-    while (has_signal(thread) || thread.has_temporary_mask) {
-        if (!has_signal(thread)) {
+    for (;;) {
+        if (const uint64_t signals = pending_for(thread) & ~thread.blocked_signals) {
+            const SentSignal signal = take(thread, first_of(signals));
+            if (!is_ignored(signal.number)) enter_handler(info_of(signal));
+        } else if (thread.has_temporary_mask) {
             thread.blocked_signals = thread.usual_mask;
             thread.has_temporary_mask = false;
-            continue;
+        } else {
+            return;
         }
-        const int signal = first_of(signals_for(thread));
-        take(thread, signal);
-        if (!is_ignored(signal)) enter_handler(info_of(signal));
     }
 }
 
@@ -359,7 +391,7 @@ bool is_entering_handler() {
     return is_entering;
 }
 
-bool on_signal_call(const TrappedCall& call, long& result) {
+bool on_signal_call(TrappedCall& call, long& result) {
     const auto answer = [&](long value) {
         result = value;
         return true;
@@ -374,7 +406,7 @@ bool on_signal_call(const TrappedCall& call, long& result) {
         case SYS_rt_sigreturn:
             return answer(leave_handler());
         case SYS_rt_sigpending:
-            *call.pointer<uint64_t>(0) = me().pending_signals | pending_for_process;
+            *call.pointer<uint64_t>(0) = pending_for(me()) & me().blocked_signals;
             return answer(0);
         case SYS_rt_sigtimedwait:
             return answer(wait_for_signal(call));
@@ -384,18 +416,16 @@ bool on_signal_call(const TrappedCall& call, long& result) {
         case SYS_pause:
             return answer(block(Thread::State::Asleep, {}, 0));
         case SYS_kill:
-            return answer(send_to_process(call.integer(0), call.integer(1)));
         case SYS_tkill:
-            return answer(send_to_thread(call.integer(0), call.integer(1)));
         case SYS_tgkill:
-            return answer(call.integer(0) == channel().start.id
-                              ? send_to_thread(call.integer(1), call.integer(2))
-                              : send_to_process(call.integer(0), call.integer(2)));
+        case SYS_rt_sigqueueinfo:
+        case SYS_rt_tgsigqueueinfo:
+            return send_by_call(call, result);
         case SYS_signalfd4:  // the host makes the descriptor
-            read_by_signalfd |= *call.pointer<uint64_t>(1);
+            own.read_by_signalfd |= *call.pointer<uint64_t>(1);
             return false;
         default:
-            return on_alarm_call(call, result);
+            return false;
     }
 }
 

@@ -1,5 +1,6 @@
-// The program's signals. They come from the program itself, from its alarm, from its faults, and
-// from writes to a broken connection. The guest builds the frames of their handlers as Linux does.
+// The program's signals. They come from the program itself, from other processes, from its timers,
+// from its faults, and from writes to a broken connection. The guest builds the frames of their
+// handlers as Linux does.
 #pragma once
 
 #include "sim/hosting/sealed/guest/threads.h"
@@ -7,16 +8,22 @@
 namespace wavetank::sealed {
 
 void start_signals();
-uint64_t ignored_signals();
+// Fills in the signals of `kept`, for an execve of me().
+void keep_signals(KeptOverExec& kept);
+// A new child has the handlers of its parent, and no pending signals.
+void start_signals_of_child(bool is_of_vfork);
+// After a child of vfork, which is still me().
+void restore_signals_of_parent();
+void forget_signals_of(const Thread& thread);
 
-// To the process if `thread` is null.
-long send_signal(Thread* thread, int signal);
+// To the process if `thread` is null. Returns a negative errno, or else the overruns of a timer.
+long send_signal(Thread* thread, SentSignal signal);
+// Sends those that the channel has.
+void take_sent_signals();
 // True if a signal must end the thread's wait.
 bool has_signal(const Thread& thread);
-// Ends that wait. Requires has_signal.
+// Ends that wait. Without such a signal, the thread makes its call again.
 void interrupt(Thread& thread);
-// Sends SIGALRM if it is due, and returns when it is due next.
-int64_t check_alarm();
 
 // Until the end of me()'s call. Null changes nothing.
 void set_temporary_mask(const uint64_t* mask);
@@ -28,6 +35,7 @@ void deliver_fault(const siginfo_t& fault);
 bool is_entering_handler();
 
 // False if the call is not about signals.
-bool on_signal_call(const TrappedCall& call, long& result);
+// It may then have changed the call to the form that the host knows.
+bool on_signal_call(TrappedCall& call, long& result);
 
 }  // namespace wavetank::sealed

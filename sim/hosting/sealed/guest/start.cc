@@ -8,11 +8,14 @@
 #include <sys/resource.h>
 #include <sys/time.h>
 
+#include "sim/hosting/sealed/guest/children.h"
 #include "sim/hosting/sealed/guest/host_calls.h"
 #include "sim/hosting/sealed/guest/host_link.h"
 #include "sim/hosting/sealed/guest/local_calls.h"
 #include "sim/hosting/sealed/guest/memory.h"
 #include "sim/hosting/sealed/guest/signals.h"
+#include "sim/hosting/sealed/guest/spinning.h"
+#include "sim/hosting/sealed/guest/timers.h"
 
 // The compiler calls memcpy and memset for large structs.
 __asm__(R"(
@@ -80,9 +83,34 @@ bool emulate_instruction() {
     return true;
 }
 
-void on_real_signal(int signal, const siginfo_t* info, const ucontext_t* context) {
+// map_memory has put ud2 in place of the first two bytes of `rdrand eax` or `rdseed eax`.
+bool emulate_random_instruction() {
+    constexpr long kStatusFlags = 0x8d5;
+    constexpr long kCarryFlag = 1;
+    greg_t* const registers = me().registers;
+    const auto* code = pointer_to<uint8_t>(registers[REG_RIP]);
+    if (code[0] != 0x0f || code[1] != 0x0b || (code[2] & ~8) != 0xf0 || code[3] != 0x89)
+        return false;
+    charge_call();
+    registers[REG_RAX] = as_word(draw() >> 32);
+    registers[REG_EFL] = (registers[REG_EFL] & ~kStatusFlags) | kCarryFlag;
+    registers[REG_RIP] += 3;
+    return true;
+}
+
+void on_fault(const siginfo_t& info) {
+    if (info.si_signo == SIGSEGV && info.si_code == SI_KERNEL && emulate_instruction()) return;
+    if (info.si_signo == SIGILL && emulate_random_instruction()) return;
+    charge_call();
+    deliver_fault(info);
+}
+
+void on_real_signal(int signal, const siginfo_t* info, ucontext_t* context) {
+    const bool is_in_guest =
+        static_cast<uint64_t>(context->uc_mcontext.gregs[REG_RIP]) >> 32 == kGuestAt >> 32;
     if (signal == SIGPROF) {
-        system_call(SYS_write, kTurnOut, &kByteOfTick, 1);
+        report_tick();
+        if (!is_in_guest) suspect_spinning(*context);
         return;
     }
     if (signal == SIGVTALRM) {
@@ -91,21 +119,23 @@ void on_real_signal(int signal, const siginfo_t* info, const ucontext_t* context
         return;
     }
     if (info->si_code <= 0) end_process(GuestState::Lost, 0, "gets a signal from a real process");
-    if (static_cast<uint64_t>(context->uc_mcontext.gregs[REG_RIP]) >> 32 == kGuestAt >> 32) {
+    const bool is_step = signal == SIGTRAP && info->si_code == TRAP_TRACE;
+    if (is_step && !has_found_spinning(*context)) return;
+    if (is_in_guest) {
         if (is_entering_handler()) end_process(GuestState::Signalled, SIGSEGV);
         not_simulated("passes a bad pointer to a system call, which is not simulated");
     }
     was_entered = true;
+    stop_stepping(*context, signal == SIGSYS);
     save_registers(*context);
     if (signal == SIGSYS) {
         on_system_call(*info);
-    } else if (signal != SIGSEGV || info->si_code != SI_KERNEL || !emulate_instruction()) {
-        charge_call();
-        deliver_fault(*info);
+    } else if (is_step) {
+        yield_spinning_thread();
+    } else {
+        on_fault(*info);
     }
-    choose_thread();
-    deliver_signals();
-    resume_thread();
+    continue_program();
 }
 
 // --- The start ---
@@ -119,12 +149,7 @@ void lay_out_memory() {
     constexpr uint64_t kEndOfAddresses = 0x7fff'ffff'f000;
     system_call(SYS_munmap, 0, kGuestAt);
     system_call(SYS_munmap, kVdsoAt, kEndOfAddresses - kVdsoAt);
-    const int memory = receive_descriptor();
-    if (system_call(SYS_mmap, kChannelAt, kChannelBytes, PROT_READ | PROT_WRITE,
-                    MAP_SHARED | MAP_FIXED, memory, 0) < 0) {
-        system_call(SYS_exit_group, 1);
-    }
-    system_call(SYS_close, memory);
+    map_channel(receive_file().descriptor);
     const long size = vdso_end - vdso_begin;
     system_call(SYS_mmap, kVdsoAt, size, PROT_READ | PROT_WRITE,
                 MAP_PRIVATE | MAP_FIXED | MAP_ANONYMOUS, -1, 0);
@@ -147,37 +172,47 @@ void handle_real_signals() {
         blocked &= ~(uint64_t{1} << (signal - 1));
     }
     system_call(SYS_rt_sigprocmask, SIG_SETMASK, &blocked, 0, sizeof blocked);
-    const int64_t micros = channel().start.busy_limit_micros;
-    const timeval period{micros / 1'000'000, micros % 1'000'000};
-    const itimerval watch{period, period};
-    require(system_call(SYS_setitimer, ITIMER_VIRTUAL, &watch),
-            "may not use setitimer on this machine");
-    const itimerval ticks{{0, kTickMicros}, {0, kTickMicros}};
-    require(system_call(SYS_setitimer, ITIMER_PROF, &ticks),
-            "may not use setitimer on this machine");
 }
 
 // Each call of the program becomes SIGSYS. The guest itself keeps only the calls in this list, and
 // has no descriptor of a real file that could be written.
 void seal() {
-    constexpr uint32_t kAllowed[] = {SYS_read,    SYS_write,        SYS_mmap,      SYS_munmap,
-                                     SYS_mremap,  SYS_madvise,      SYS_close,     SYS_mprotect,
-                                     SYS_recvmsg, SYS_rt_sigreturn, SYS_exit_group};
-    constexpr uint8_t kCount = sizeof kAllowed / sizeof *kAllowed;
+    struct Allowed {
+        uint32_t number;
+        uint8_t count = 0;  // of the first arguments, which must have these values
+        uint32_t arguments[2] = {};
+    };
+    // clang-format off
+    constexpr Allowed kAllowed[] = {
+        {SYS_read}, {SYS_write}, {SYS_mmap}, {SYS_munmap}, {SYS_mremap}, {SYS_madvise}, {SYS_close},
+        {SYS_mprotect}, {SYS_recvmsg}, {SYS_rt_sigreturn}, {SYS_exit_group},
+        {SYS_clone, 1, {kFlagsOfRealFork}}, {SYS_prctl, 2, {PR_SET_PDEATHSIG, SIGKILL}},
+        {SYS_setitimer, 1, {ITIMER_VIRTUAL}}, {SYS_setitimer, 1, {ITIMER_PROF}}};
+    // clang-format on
     constexpr uint16_t kLoad = BPF_LD | BPF_W | BPF_ABS;
     constexpr uint16_t kIfEqual = BPF_JMP | BPF_JEQ | BPF_K;
-    sock_filter rules[kCount + 8] = {
+    constexpr uint16_t kReturn = BPF_RET | BPF_K;
+    sock_filter rules[8 * sizeof kAllowed / sizeof *kAllowed] = {
         {kLoad, 0, 0, offsetof(seccomp_data, instruction_pointer) + sizeof(uint32_t)},
         {kIfEqual, 1, 0, kGuestAt >> 32},
-        {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_TRAP},
+        {kReturn, 0, 0, SECCOMP_RET_TRAP},
         {kLoad, 0, 0, offsetof(seccomp_data, arch)},
-        {kIfEqual, 0, kCount + 1, AUDIT_ARCH_X86_64},
-        {kLoad, 0, 0, offsetof(seccomp_data, nr)}};
-    for (uint8_t i = 0; i < kCount; ++i)
-        rules[6 + i] = {kIfEqual, static_cast<uint8_t>(kCount - i), 0, kAllowed[i]};
-    rules[6 + kCount] = {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_KILL_PROCESS};
-    rules[7 + kCount] = {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ALLOW};
-    const sock_fprog filter{kCount + 8, rules};
+        {kIfEqual, 1, 0, AUDIT_ARCH_X86_64},
+        {kReturn, 0, 0, SECCOMP_RET_KILL_PROCESS}};
+    uint16_t size = 6;
+    for (const Allowed& call : kAllowed) {
+        // Each comparison that fails jumps to the rules of the next call.
+        for (int i = -1; i < call.count; ++i) {
+            const int at =
+                i < 0 ? int{offsetof(seccomp_data, nr)} : int{offsetof(seccomp_data, args)} + 8 * i;
+            rules[size++] = {kLoad, 0, 0, static_cast<uint32_t>(at)};
+            rules[size++] = {kIfEqual, 0, static_cast<uint8_t>(2 * (call.count - i) - 1),
+                             i < 0 ? call.number : call.arguments[i]};
+        }
+        rules[size++] = {kReturn, 0, 0, SECCOMP_RET_ALLOW};
+    }
+    rules[size++] = {kReturn, 0, 0, SECCOMP_RET_KILL_PROCESS};
+    const sock_fprog filter{size, rules};
 
     require(system_call(SYS_prctl, PR_SET_TSC, PR_TSC_SIGSEGV),
             "may not use prctl(PR_SET_TSC) on this machine");
@@ -204,11 +239,8 @@ void seal() {
 }  // namespace
 }  // namespace wavetank::sealed
 
-// If Wavetank has ended before the kernel was told to kill this process with it, the first turn
-// never comes, and the guest leaves.
 void start_guest() {
     using namespace wavetank::sealed;
-    system_call(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
     system_call(SYS_close_range, kSocketForDescriptors + 1, UINT32_MAX, 0);
     const rlimit no_core{};
     system_call(SYS_prlimit64, 0, RLIMIT_CORE, &no_core);
@@ -217,7 +249,9 @@ void start_guest() {
     load_program();
     start_first_thread();
     start_signals();
+    start_timers();
     handle_real_signals();
+    start_watches();
     seal();
     pass_turn(channel().now);
     channel().now = greatest(channel().now, channel().node_now);

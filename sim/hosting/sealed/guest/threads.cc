@@ -4,9 +4,12 @@
 #include <linux/futex.h>
 #include <sched.h>
 
+#include "sim/hosting/sealed/guest/children.h"
 #include "sim/hosting/sealed/guest/host_calls.h"
 #include "sim/hosting/sealed/guest/host_link.h"
 #include "sim/hosting/sealed/guest/signals.h"
+#include "sim/hosting/sealed/guest/spinning.h"
+#include "sim/hosting/sealed/guest/timers.h"
 
 namespace wavetank::sealed {
 namespace {
@@ -20,8 +23,9 @@ constexpr uint64_t kHurryOneIn = 8;
 
 Thread threads[kThreadsMax];
 Thread* current = threads;
-Thread* threads_end = threads + 1;  // all behind it are free
-int last_id = 0;
+// The threads of the process lie between these. Others are free, or belong to the parent of vfork.
+Thread* threads_begin = threads;
+Thread* threads_end = threads + 1;
 uint64_t futex_waits = 0;
 uint64_t chance = 0;
 
@@ -31,6 +35,14 @@ alignas(64) char saved_vectors[kThreadsMax][4096];
 char* vectors = nullptr;
 _fpx_sw_bytes vector_format;
 
+// The caller of vfork, while its child runs in its place.
+struct {
+    Thread* threads_end;  // null: there is no such child
+    Thread thread;
+    ShownThread shown;
+    char vectors[sizeof *saved_vectors];
+} lender;
+
 uint64_t read_thread_pointer() {
     uint64_t value = 0;
     __asm__ volatile("rdfsbase %0" : "=r"(value));
@@ -38,11 +50,6 @@ uint64_t read_thread_pointer() {
 }
 void write_thread_pointer(uint64_t value) {
     __asm__ volatile("wrfsbase %0" : : "r"(value));
-}
-
-// No run lasts longer than the limit, and sums with it do not overflow.
-int64_t nanos_of(const timespec& span) {
-    return least<int64_t>(span.tv_sec, int64_t{1} << 32) * kNanosPerSecond + span.tv_nsec;
 }
 
 void switch_to(Thread& next) {
@@ -58,22 +65,33 @@ void switch_to(Thread& next) {
 int64_t look_at_waiting(Thread& thread) {
     const int64_t due = thread.deadline().on_steady_clock();
     const bool is_due = due <= channel().now;
-    if (!is_due && !has_signal(thread)) return due;
+    // A thread that spins is in no call that a signal could end.
+    if (!is_due && (!has_signal(thread) || thread.spin_steps > 0)) return due;
     if (thread.state == State::OnHost) {
-        const Slot& slot = channel().slots[thread.slot];
-        if (!slot.has_waited) return channel().now;  // the host has not seen the call yet
-        if (!slot.may_be_cancelled) return kNever;
-        cancel_host_call(thread, is_due);
+        // The host has not seen the call yet.
+        if (!channel().slots[thread.slot].has_waited) return channel().now;
+        if (!cancel_host_call(thread, is_due)) return kNever;
     }
     is_due ? thread.wake(thread.result_at_deadline) : interrupt(thread);
     return kNever;
 }
 
-void wait_for_host(int64_t until) {
-    pass_turn(until);
-    channel().now = greatest(channel().now, channel().node_now);
-    for (int i = 0; i < channel().done_count; ++i) end_host_call(channel().done[i]);
-    channel().done_count = 0;
+// Gives me() the id of a new process. It keeps its name, its mask and its stack for signals.
+void become_first_thread(int id) {
+    current->id = shown_of_me().id = id;
+    current->pending_signals = 0;
+    current->cleared_at_exit = nullptr;
+    current->cpu_nanos = 0;
+}
+
+// A futex may always wake without a reason, so the address does not matter.
+void take_news_of_other_processes() {
+    if (channel().signal_count > 0) take_sent_signals();
+    if (!channel().wakes_shared_futexes || is_me_lent()) return;
+    channel().wakes_shared_futexes = false;
+    for (Thread* each = threads_begin; each < threads_end; ++each) {
+        if (each->state == State::OnFutex && each->is_futex_shared) each->wake(0);
+    }
 }
 
 // In the order of their arrival. With `move_to`, they go on waiting there.
@@ -81,7 +99,7 @@ long wake_futex(const uint32_t* futex, int count, uint32_t bits, const uint32_t*
     long woken = 0;
     for (; woken < count && futex != move_to; ++woken) {
         Thread* first = nullptr;
-        for (Thread* each = threads; each < threads_end; ++each) {
+        for (Thread* each = threads_begin; each < threads_end; ++each) {
             const bool waits = each->state == State::OnFutex && each->futex == futex &&
                                (each->futex_bits & bits) != 0;
             if (waits && (first == nullptr || each->futex_order < first->futex_order)) first = each;
@@ -111,7 +129,7 @@ WaitLimit WaitLimit::at(const timespec* point, bool is_on_wall_clock) {
 timespec WaitLimit::rest() const {
     const int64_t left =
         nanos == kNever ? 0 : greatest<int64_t>(nanos - kTimerSlackNanos - channel().now, 0);
-    return {left / kNanosPerSecond, left % kNanosPerSecond};
+    return timespec_of_nanos(left);
 }
 
 Thread& me() {
@@ -119,7 +137,7 @@ Thread& me() {
 }
 
 Thread* thread_with_id(int id) {
-    for (Thread* each = threads; each < threads_end; ++each) {
+    for (Thread* each = threads_begin; each < threads_end; ++each) {
         if (each->state != State::Free && each->id == id) return each;
     }
     return nullptr;
@@ -128,9 +146,56 @@ Thread* thread_with_id(int id) {
 void start_first_thread() {
     chance = channel().start.seed;
     current->state = State::Ready;
-    current->id = last_id = channel().start.id;
-    current->blocked_signals = channel().start.blocked_signals;
+    current->id = shown_of_me().id = channel().id;
+    current->blocked_signals = channel().start.kept.blocked_signals;
     current->signal_stack.ss_flags = SS_DISABLE;
+}
+
+ShownThread& shown_of_me() {
+    return channel().threads[current - threads];
+}
+
+bool has_other_threads() {
+    for (const Thread* each = threads_begin; each < threads_end; ++each) {
+        if (each != current && each->state != State::Free) return true;
+    }
+    return false;
+}
+
+void keep_only_me(int id, uint64_t seed) {
+    for (Thread* each = threads_begin; each < threads_end; ++each) {
+        if (each == current) continue;
+        if (each->state == State::OnHost) forget_host_call(*each);
+        each->state = State::Free;
+    }
+    chance = seed;
+    become_first_thread(id);
+}
+
+void lend_me(int id) {
+    lender.threads_end = threads_end;
+    lender.thread = *current;
+    lender.thread.thread_pointer = read_thread_pointer();
+    lender.shown = shown_of_me();
+    copy_bytes(lender.vectors, vectors, vector_register_bytes());
+    threads_begin = current;
+    threads_end = current + 1;
+    become_first_thread(id);
+}
+
+bool is_me_lent() {
+    return lender.threads_end != nullptr;
+}
+
+void take_me_back() {
+    if (current->state == State::OnHost) forget_host_call(*current);
+    *current = lender.thread;
+    write_thread_pointer(current->thread_pointer);
+    shown_of_me() = lender.shown;
+    copy_bytes(vectors, lender.vectors, vector_register_bytes());
+    threads_begin = threads;
+    threads_end = lender.threads_end;
+    lender.threads_end = nullptr;
 }
 
 // SplitMix64.
@@ -165,7 +230,7 @@ void save_registers(const ucontext_t& context) {
 
 // This is rt_sigreturn without the kernel, which has nothing to restore: the guest blocks no
 // signal.
-void resume_thread() {
+[[noreturn]] static void resume_thread() {
     static_assert(REG_R8 == 0 && REG_RDI == 8 && REG_RCX == 14 && REG_RSP == 15 && REG_EFL == 17);
     __asm__ volatile(
         "xrstor64 (%%rsi)\n"
@@ -200,11 +265,22 @@ int64_t charge_call() {
     return nanos;
 }
 
-void choose_thread() {
+void wait_for_host(int64_t until) {
+    pass_turn(until);
+    channel().now = greatest(channel().now, channel().node_now);
+    for (int i = 0; i < channel().done_count; ++i) end_host_call(channel().done[i]);
+    channel().done_count = 0;
+    if (channel().is_back_from_vfork) resume_parent();
+    take_news_of_other_processes();
+}
+
+static void choose_thread() {
     const uint64_t bits = draw();
+    take_news_of_other_processes();
     // The other threads usually run before the host gets a call, because that saves turns.
-    if (current->state == State::OnHost && threads_end > threads + 1 &&
-        (bits >> 32) % kHurryOneIn == 0) {
+    if (current->state == State::OnHost &&
+        (must_run_alone(*current) ||
+         (threads_end > threads_begin + 1 && (bits >> 32) % kHurryOneIn == 0))) {
         wait_for_host(channel().node_now);
     }
     const bool may_go_on = current->state == State::Ready && bits % kSwitchOneIn != 0;
@@ -212,8 +288,8 @@ void choose_thread() {
     for (;;) {
         Thread* ready[kThreadsMax];
         uint64_t count = 0;
-        int64_t next = check_alarm();
-        for (Thread* each = threads; each < threads_end; ++each) {
+        int64_t next = check_timers();
+        for (Thread* each = threads_begin; each < threads_end; ++each) {
             if (each->state > State::Ready) next = least(next, look_at_waiting(*each));
             if (each->state == State::Ready) ready[count++] = each;
         }
@@ -225,6 +301,13 @@ void choose_thread() {
             wait_for_host(count > 0 ? channel().now : next);
         }
     }
+}
+
+void continue_program() {
+    choose_thread();
+    deliver_signals();
+    watch_spinning_thread();
+    resume_thread();
 }
 
 long block(State state, WaitLimit deadline, long result_at_deadline) {
@@ -240,11 +323,11 @@ long block(State state, WaitLimit deadline, long result_at_deadline) {
 }
 
 // It sleeps longer and longer while the thread does nothing else.
-long yield_thread() {
+long yield_thread(long result) {
     constexpr int kDoublingsMax = 12;
     const int64_t calls = current->calls_without_wait;
     current->yields = least(current->yields + 1, 2 * kDoublingsMax);
-    block(State::Asleep, {channel().now + (kNanosPerCall / 2 << current->yields / 2)}, 0);
+    block(State::Asleep, {channel().now + (kNanosPerCall / 2 << current->yields / 2)}, result);
     current->calls_without_wait = calls;
     return kBlocked;
 }
@@ -253,6 +336,7 @@ long yield_thread() {
 
 long start_thread(const TrappedCall& call) {
     const long flags = call.arguments[0];
+    if (is_me_lent()) not_simulated("starts a thread in a child of vfork, which is not simulated");
     Thread* thread = threads;
     while (thread->state != State::Free) {
         if (++thread == threads + kThreadsMax)
@@ -260,7 +344,8 @@ long start_thread(const TrappedCall& call) {
     }
     threads_end = greatest(threads_end, thread + 1);
     *thread = {};
-    thread->id = ++last_id;
+    channel().threads[thread - threads] = shown_of_me();
+    thread->id = channel().threads[thread - threads].id = next_id(channel().last_id);
     thread->blocked_signals = current->blocked_signals;
     thread->signal_stack.ss_flags = SS_DISABLE;
     thread->thread_pointer = (flags & CLONE_SETTLS) != 0 ? call.word(4) : read_thread_pointer();
@@ -279,11 +364,11 @@ long exit_thread(int status) {
         *current->cleared_at_exit = 0;
         wake_futex(current->cleared_at_exit, 1, FUTEX_BITSET_MATCH_ANY, nullptr);
     }
+    if (!has_other_threads()) end_process(GuestState::Exited, status);
+    forget_signals_of(*current);
     current->state = State::Free;
-    for (const Thread* each = threads; each < threads_end; ++each) {
-        if (each->state != State::Free) return kBlocked;
-    }
-    end_process(GuestState::Exited, status);
+    shown_of_me().id = 0;
+    return kBlocked;
 }
 
 long on_futex(const TrappedCall& call) {
@@ -294,14 +379,19 @@ long on_futex(const TrappedCall& call) {
     const bool has_bits = command == FUTEX_WAIT_BITSET || command == FUTEX_WAKE_BITSET;
     const uint32_t bits = has_bits ? last : FUTEX_BITSET_MATCH_ANY;
     if (bits == 0) return -EINVAL;
+    const bool is_shared = (call.integer(1) & FUTEX_PRIVATE_FLAG) == 0;
+    if (is_shared && command != FUTEX_WAIT && command != FUTEX_WAIT_BITSET)
+        add_note(GuestNote::Kind::WakeShared, 0, 0);
     switch (command) {
         case FUTEX_WAIT:
         case FUTEX_WAIT_BITSET: {
             if (*futex != value) return -EAGAIN;
             const auto* timeout = call.pointer<timespec>(3);
+            if (!is_valid(timeout)) return -EINVAL;
             const bool is_on_wall_clock = (call.integer(1) & FUTEX_CLOCK_REALTIME) != 0;
             current->futex = futex;
             current->futex_bits = bits;
+            current->is_futex_shared = is_shared;
             current->futex_order = ++futex_waits;
             block(State::OnFutex,
                   has_bits ? WaitLimit::at(timeout, is_on_wall_clock) : WaitLimit::after(timeout),

@@ -1,6 +1,6 @@
 #include "sim/hosting/sealed/guest/transfers.h"
 
-#include <sys/socket.h>
+#include <linux/aio_abi.h>
 
 #include "sim/hosting/sealed/guest/host_link.h"
 
@@ -18,17 +18,30 @@ void join(ByteTransfer& transfer, long number, const iovec* parts, long count) {
     for (long i = 0; i < count; ++i) transfer.call.arguments[2] += as_word(parts[i].iov_len);
 }
 
-void join_message(ByteTransfer& transfer, bool sends, long flags) {
-    msghdr& message = *transfer.call.pointer<msghdr>(1);
-    if (sends && message.msg_controllen != 0)
-        not_simulated("sends ancillary data with sendmsg, which is not simulated");
-    transfer.call = {0,
-                     {transfer.call.arguments[0], 0, 0, flags, as_word(message.msg_name),
-                      sends ? message.msg_namelen : as_word(&message.msg_namelen)}};
-    join(transfer, sends ? SYS_sendto : SYS_recvfrom, message.msg_iov, as_word(message.msg_iovlen));
-    if (sends) return;
-    message.msg_controllen = 0;
-    message.msg_flags = 0;
+void join_message(ByteTransfer& transfer, bool sends) {
+    const TrappedCall call = transfer.call;
+    msghdr& message = *call.pointer<msghdr>(1);
+    transfer.call = {0, {call.arguments[0], 0, 0, call.arguments[2]}};
+    const bool is_plain = sends && message.msg_controllen == 0;
+    join(transfer, is_plain ? SYS_sendto : call.number, message.msg_iov,
+         as_word(message.msg_iovlen));
+    if (!is_plain) transfer.message = &message;
+    if (!is_plain || message.msg_name == nullptr || message.msg_namelen == 0) return;
+    transfer.call.arguments[4] = as_word(message.msg_name);
+    transfer.call.arguments[5] = message.msg_namelen;
+}
+
+// Returns true if the request writes.
+bool join_request(ByteTransfer& transfer) {
+    const TrappedCall call = transfer.call;
+    const iocb& request = *call.pointer<iocb>(1);
+    const int kind = request.aio_lio_opcode;
+    transfer.call = {SYS_io_submit,
+                     {request.aio_fildes, as_word(request.aio_buf), as_word(request.aio_nbytes),
+                      call.arguments[0], call.arguments[1], call.arguments[1]}};
+    if (kind == IOCB_CMD_PREADV || kind == IOCB_CMD_PWRITEV)
+        join(transfer, SYS_io_submit, transfer.call.pointer<iovec>(1), transfer.call.arguments[2]);
+    return kind != IOCB_CMD_PREAD && kind != IOCB_CMD_PREADV;
 }
 
 }  // namespace
@@ -50,6 +63,32 @@ void ByteTransfer::scatter(const char* from, long count) const {
     }
 }
 
+long size_of_batch(const TrappedCall& call) {
+    if (call.number == SYS_io_submit) return call.arguments[1];
+    const bool has_messages = call.number == SYS_sendmmsg || call.number == SYS_recvmmsg;
+    return has_messages ? least<long>(static_cast<uint32_t>(call.word(2)), kPartsMax) : 1;
+}
+
+TrappedCall item_of_batch(const TrappedCall& call, long item) {
+    if (call.number == SYS_io_submit)
+        return {SYS_io_submit, {call.arguments[0], call.pointer<long>(2)[item]}};
+    if (call.number != SYS_sendmmsg && call.number != SYS_recvmmsg) return call;
+    long flags = call.integer(3) & ~MSG_WAITFORONE;
+    if (item > 0 && flags != call.integer(3)) flags |= MSG_DONTWAIT;
+    const bool receives = call.number == SYS_recvmmsg;
+    if (receives && call.arguments[4] != 0 && item > 0 && (flags & MSG_DONTWAIT) == 0)
+        not_simulated("makes the system call recvmmsg with a timeout, which is not simulated");
+    return {receives ? SYS_recvmsg : SYS_sendmsg,
+            {call.arguments[0], as_word(&call.pointer<mmsghdr>(1)[item].msg_hdr), flags}};
+}
+
+bool store_result_in_batch(const TrappedCall& call, long item, long result) {
+    if (call.number != SYS_sendmmsg && call.number != SYS_recvmmsg)
+        return call.number == SYS_io_submit;
+    if (result >= 0) call.pointer<mmsghdr>(1)[item].msg_len = static_cast<unsigned>(result);
+    return true;
+}
+
 bool as_transfer(const TrappedCall& call, ByteTransfer& transfer) {
     transfer = {call, false, nullptr, nullptr};
     const auto* parts = call.pointer<iovec>(1);
@@ -59,18 +98,16 @@ bool as_transfer(const TrappedCall& call, ByteTransfer& transfer) {
         case SYS_writev: join(transfer, SYS_write, parts, call.integer(2)); break;
         case SYS_preadv: join(transfer, SYS_pread64, parts, call.integer(2)); break;
         case SYS_pwritev: join(transfer, SYS_pwrite64, parts, call.integer(2)); break;
-        case SYS_recvmsg: case SYS_sendmsg: join_message(transfer, call.number == SYS_sendmsg, call.arguments[2]); break;
-        case SYS_sendmmsg:  // it may send fewer messages than it has
-            if (call.integer(2) == 0) break;
-            join_message(transfer, true, call.arguments[3]);
-            transfer.sent_bytes = &call.pointer<mmsghdr>(1)->msg_len;
-            break;
+        case SYS_recvmsg: case SYS_sendmsg: join_message(transfer, call.number == SYS_sendmsg); break;
+        case SYS_io_submit: transfer.writes = join_request(transfer); return true;
         default: break;
     }
     // clang-format on
     const long number = transfer.call.number;
-    transfer.writes = number == SYS_write || number == SYS_pwrite64 || number == SYS_sendto;
-    return transfer.writes || number == SYS_read || number == SYS_pread64 || number == SYS_recvfrom;
+    transfer.writes = number == SYS_write || number == SYS_pwrite64 || number == SYS_sendto ||
+                      number == SYS_sendmsg;
+    return transfer.writes || number == SYS_read || number == SYS_pread64 ||
+           number == SYS_recvfrom || number == SYS_recvmsg;
 }
 
 Hint* hint_for(int descriptor) {
@@ -82,13 +119,12 @@ bool answer_from_hint(const ByteTransfer& transfer, long& result) {
     const TrappedCall& call = transfer.call;
     Hint* const hint = hint_for(call.integer(0));
     const long size = call.arguments[2];
-    if (hint == nullptr || size <= 0 || call.number == SYS_pread64 || call.number == SYS_pwrite64)
-        return false;
-    if (call.number == SYS_sendto || call.number == SYS_recvfrom) {
+    if (hint == nullptr || size <= 0) return false;
+    if (call.number == SYS_sendto || call.number == SYS_recvfrom || call.number == SYS_recvmsg) {
         const bool is_plain = (call.integer(3) & ~(MSG_NOSIGNAL | MSG_DONTWAIT)) == 0;
-        if (!hint->is_socket || !is_plain || call.arguments[4] != 0 ||
-            transfer.sent_bytes != nullptr)
-            return false;
+        if (!hint->is_socket || !is_plain || call.arguments[4] != 0) return false;
+    } else if (call.number != SYS_read && call.number != SYS_write) {
+        return false;
     }
     if (transfer.writes) {
         if (size > hint->room || !has_room_for_note(size)) return false;
@@ -103,6 +139,9 @@ bool answer_from_hint(const ByteTransfer& transfer, long& result) {
     }
     result = least<long>(size, hint->unread);
     transfer.scatter(channel().read_ahead + hint->unread_at, result);
+    if (msghdr* const message = transfer.message)
+        *message = {message->msg_name, 0, message->msg_iov, message->msg_iovlen,
+                    message->msg_control};
     add_note(GuestNote::Kind::Consume, call.integer(0), result);
     hint->unread -= static_cast<int32_t>(result);
     hint->unread_at += static_cast<int32_t>(result);

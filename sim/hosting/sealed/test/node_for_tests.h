@@ -18,6 +18,8 @@ class NodeForTests final : public ProcessHost {
 
     SealedProcess& start(ProcessSetup setup) {
         setup.number = static_cast<uint32_t>(processes_.size() + 1);
+        setup.id = static_cast<int>(setup.number) * 10'000;
+        setup.table = table_;
         setup.environment.emplace_back("PATH=/app:/usr/bin:/bin");
         auto process = SealedProcess::start(*this, files, setup);
         if (!process.ok()) throw std::runtime_error(process.error().message);
@@ -31,7 +33,7 @@ class NodeForTests final : public ProcessHost {
             for (bool has_moved = true; has_moved;) {
                 has_moved = false;
                 for (const auto& each : processes_) has_moved |= each->run();
-                for (; !syncs_.empty(); syncs_.pop_back(), has_moved = true) machine.end_sync();
+                for (; machine.syncs > 0; --machine.syncs, has_moved = true) machine.end_sync();
             }
             machine.calls->end_event();
             machine.woken.clear();
@@ -56,9 +58,9 @@ class NodeForTests final : public ProcessHost {
     long call(Call& call) override {
         SystemCall& own = calls_[call.token];
         own.number = call.number;
+        own.process = static_cast<uint32_t>(call.token >> 32);
         own.arguments = call.arguments;
         const long result = machine.calls->call(own);
-        if (result == kCallWaits && own.sync > last_sync_) syncs_.push_back(last_sync_ = own.sync);
         if (result == kCallWaits) return result;
         call.deed = own.deed;
         own = {};
@@ -77,15 +79,19 @@ class NodeForTests final : public ProcessHost {
     TcpDirectory directory_{.servers = 1};
 
  public:
-    TestHost machine{directory_, 1, 1};
+    struct Machine : TestHost {
+        using TestHost::TestHost;
+        void begin_sync() override { ++syncs; }
+        int syncs = 0;  // that have not ended
+    };
+    Machine machine{directory_, 1, 1};
     RealFiles files;
     std::string output;
     std::string errors;
 
  private:
     std::map<uint64_t, SystemCall> calls_;
-    std::vector<uint64_t> syncs_;
-    uint64_t last_sync_ = 0;
+    std::shared_ptr<ProcessTable> table_ = make_process_table();
     std::vector<std::unique_ptr<SealedProcess>> processes_;
 };
 

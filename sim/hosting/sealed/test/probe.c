@@ -2,6 +2,7 @@
  * It exits with status 3 if something is not as on Linux. */
 #define _GNU_SOURCE /* NOLINT(bugprone-reserved-identifier) */
 #include <arpa/inet.h>
+#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <net/if.h>
@@ -17,6 +18,7 @@
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/select.h>
 #include <sys/stat.h>
@@ -28,6 +30,7 @@
 #define REQUIRE(fact) ((fact) ? (void)0 : fail(#fact))
 
 static char** words;
+int run_like_linux(const char* job); /* probe_like_linux.c */
 
 static void fail(const char* fact) {
     fprintf(stderr, "not so: %s (%s)\n", fact, strerror(errno));
@@ -89,7 +92,32 @@ static void* set_flag_later(void* unused) {
 static void spin(void) {
     pthread_t thread;
     pthread_create(&thread, NULL, set_flag_later, NULL);
-    while (!flag) continue;
+    for (volatile long rounds = 0; words[2] == NULL && !flag;) rounds = rounds + 1;
+    while (!flag) __builtin_ia32_pause();
+    printf("%llu\n", __builtin_ia32_rdtsc());
+}
+
+/* std::random_device, by the names that C++ gives to its functions. */
+static void use_random_device(void) {
+    void* const library = dlopen("libstdc++.so.6", RTLD_NOW);
+    REQUIRE(library != NULL);
+    void (*init)(void*, const void*) = dlsym(
+        library,
+        "_ZNSt13random_device7_M_initERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE");
+    unsigned (*next)(void*) = dlsym(library, "_ZNSt13random_device9_M_getvalEv");
+    static long device[1000];
+    init(device, &(struct {
+             const char* text;
+             size_t size;
+         }){"default", 7});
+    printf("%u %u\n", next(device), next(device));
+}
+
+static void serve_once(void) {
+    const int listener = listen_on(7000);
+    REQUIRE(connect_to(7000) >= 0 && accept(listener, NULL, NULL) >= 0);
+    sleep(1);
+    exit((int)strtol(words[2], NULL, 10));
 }
 
 static void poll_time(void) {
@@ -252,7 +280,8 @@ static long stray_call(const char* name, const char* target) {
          sendto(socket(AF_INET, SOCK_DGRAM, 0), "x", 1, 0, (const void*)&address, sizeof address));
     CASE("unix", connect(socket(AF_UNIX, SOCK_STREAM, 0), (void*)&local, sizeof local));
     CASE("kill", kill((int)strtol(target, NULL, 10), SIGTERM));
-    CASE("fork", fork());
+    CASE("clone", syscall(SYS_clone, CLONE_FILES | SIGCHLD, 0, 0, 0, 0));
+    CASE("prctl", prctl(12345));
     CASE("exec", execlp("touch", "touch", other, (char*)NULL));
     CASE("io_uring", syscall(SYS_io_uring_setup, 1, (char[120]){0}));
     CASE("unknown", syscall(SYS_semget, 0, 0, 0));
@@ -269,6 +298,8 @@ int main(int count, char** arguments) {
         void (*run)(void);
     } kJobs[] = {{"chance", show_chance},
                  {"spin", spin},
+                 {"random_device", use_random_device},
+                 {"serve", serve_once},
                  {"poll_time", poll_time},
                  {"wall", sleep_on_wall_clock},
                  {"time_out", time_out},
@@ -286,5 +317,5 @@ int main(int count, char** arguments) {
         kJobs[i].run();
         return 0;
     }
-    return 64;
+    return count > 1 ? run_like_linux(words[1]) : 64;
 }

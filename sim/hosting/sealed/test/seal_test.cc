@@ -91,8 +91,8 @@ TEST(Seal, NoCallReachesARealSocket) {
             target = std::to_string(ntohs(address.sin_port));
         }
         ::listen(real.number(), 1);
-        // A datagram to a closed port is sent without an error.
-        EXPECT_EQ(end_of_stray(kind, target) == kFails, kind != "udp") << kind;
+        // A datagram is sent, and lost in the simulation.
+        EXPECT_EQ(end_of_stray(kind, target), kind == "udp" ? "exits with status 0" : kFails);
         pollfd contact{real.number(), POLLIN, 0};
         EXPECT_EQ(::poll(&contact, 1, 0), 0) << kind;
     }
@@ -100,13 +100,14 @@ TEST(Seal, NoCallReachesARealSocket) {
 
 TEST(Seal, NoCallReachesARealProcess) {
     Subprocess real = Subprocess::start({{"sleep", "600"}}).value();
-    EXPECT_THAT(end_of_stray("kill", std::to_string(real.id())), HasSubstr("another process"));
+    end_of_stray("kill", std::to_string(real.id()));
+    EXPECT_EQ(real.code(), std::nullopt);
     ::kill(real.id(), SIGKILL);
     EXPECT_EQ(real.wait(), 128 + SIGKILL);
 }
 
 TEST(Seal, ACallThatIsNotSimulatedIsNamed) {
-    EXPECT_THAT(end_of_stray("fork", ""), HasSubstr("system call clone, which is not simulated"));
+    EXPECT_THAT(end_of_stray("clone", ""), HasSubstr("system call clone with other flags"));
     EXPECT_THAT(end_of_stray("unknown", ""), HasSubstr("semget, which is not simulated"));
 }
 
@@ -116,6 +117,19 @@ TEST(Seal, AFailureNamesTheFeatureThatWasJustRefused) {
     node.run_for(seconds(60));
     EXPECT_EQ(process.end().value().deed, kFails);
     EXPECT_EQ(process.end().value().refused, "io_uring");
+}
+
+TEST(Seal, OnlyARecentRefusalExplainsAFailure) {
+    const auto refusal_of = [](const std::string& script) {
+        NodeForTests node;
+        const SealedProcess& process = node.start({{"sh", "-c", script}});
+        node.run_for(seconds(60));
+        EXPECT_EQ(process.end().value().deed, kFails);
+        return process.end().value().refused;
+    };
+    EXPECT_THAT(refusal_of("probe stray prctl x || exit 1"), HasSubstr("12345 of prctl"));
+    EXPECT_THAT(refusal_of("read x </proc/unknown || exit 1"), HasSubstr("/proc/unknown"));
+    EXPECT_EQ(refusal_of("read x </proc/unknown; for i in $(seq 300); do : >f; done; exit 1"), "");
 }
 
 pid_t fork_for(const std::function<bool()>& job) {
@@ -130,7 +144,7 @@ int status_of(pid_t process) {
     return status;
 }
 
-// One process waits for its turn, and the other one computes.
+// A shell and its two descendants wait for their turns, and another process computes.
 TEST(Seal, NoProcessOutlivesAKilledWavetank) {
     const pid_t watcher = fork_for([] {
         ::prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -138,7 +152,8 @@ TEST(Seal, NoProcessOutlivesAKilledWavetank) {
         if (::pipe(ends) != 0) return false;
         const pid_t wavetank = fork_for([&] {
             NodeForTests node;
-            node.start({{"probe", "echo"}});
+            node.start({{"sh", "-c", "(sleep 600; :) & wait"}});
+            node.run_for(seconds(1));
             node.start({.words = {"probe", "spin"}, .busy_limit = seconds(200)});
             if (::write(ends[1], "", 1) == 1) node.run_for(seconds(1));
             return false;
@@ -149,7 +164,7 @@ TEST(Seal, NoProcessOutlivesAKilledWavetank) {
         ::alarm(60);
         int ended = 0;
         while (::wait(nullptr) > 0) ++ended;
-        return ended == 3;
+        return ended == 5;
     });
     EXPECT_EQ(status_of(watcher), 0);
 }
@@ -189,7 +204,7 @@ std::vector<uint32_t> calls_that_docker_allows() {
 TEST(Seal, NeedsOnlyCallsThatDockerAllows) {
     const auto output_of_probe = [] {
         NodeForTests node;
-        const std::string end = node.run({{"sh", "-c", "exec probe chance"}});
+        const std::string end = node.run({{"sh", "-c", "probe chance | cat"}});
         return node.output + end + ", " + node.run({{"probe", "map"}});
     };
     const std::string usual = output_of_probe();

@@ -74,6 +74,18 @@ TEST(SealedProcess, NamesABusyLoop) {
     EXPECT_EQ(process.end()->kind, SealedEnd::Kind::BusyLoop);
 }
 
+TEST(SealedProcess, RepeatsASpinningThreadAndARandomDevice) {
+    for (const char* job : {"spin", "random_device"}) {
+        std::set<std::string> outputs;
+        for (int i = 0; i < 3; ++i) {
+            NodeForTests node;
+            EXPECT_EQ(node.run({{"probe", job, "without counting"}}), kSucceeds) << node.errors;
+            outputs.insert(node.output);
+        }
+        EXPECT_EQ(outputs.size(), 1) << job;
+    }
+}
+
 TEST(SealedProcess, LetsTimePassInALoopThatPolls) {
     EXPECT_EQ(NodeForTests().run({{"probe", "poll_time"}}), "is ended by SIGALRM");
 }
@@ -130,11 +142,6 @@ TEST(SealedProcess, RunsAStartScriptThatEndsInExec) {
         EXPECT_EQ(node.output, "a word\na word\n");
         EXPECT_EQ(node.errors, "/scripts/start\n");
     }
-}
-
-TEST(SealedProcess, AdvisesAScriptThatStartsAnotherProcess) {
-    EXPECT_THAT(NodeForTests().run({{"sh", "-c", "cat /dev/null; exec cat"}}),
-                testing::AllOf(HasSubstr("starts another process"), HasSubstr("exec")));
 }
 
 TEST(SealedProcess, SaysWhyAProgramCannotStart) {
