@@ -2,7 +2,7 @@ set(sources other_processors.cc)
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
     set(sources descriptor_table.cc guest_process.cc indirect_calls.cc interface_calls.cc output_lines.cc
         path_calls.cc process.cc process_calls.cc process_files.cc processor.cc program_image.cc
-        sealed_process.cc)
+        sealed_process.cc setting_calls.cc)
 endif()
 wavetank_layer(NAME sim/hosting/sealed
     SOURCES library_folders.cc machine_settings.cc process_table.cc real_files.cc ${sources}

@@ -166,6 +166,7 @@ struct Channel {
     int16_t done[kThreadsMax];  // slots whose calls have ended
     int id;                     // of the process whose turn it is
     int parent_id;
+    bool has_relatives;  // its tree has other living processes
     // The guest takes these, and resets them.
     int32_t signal_count;
     SentSignal signals[64];     // from other processes

@@ -59,6 +59,41 @@ long seek_in(Description& file, int64_t offset, int whence) {
 
 }  // namespace
 
+RealFiles::Found ProcessCalls::find(std::string_view path, bool follows_last_link) {
+    return context_.files.find(path, follows_last_link, program_,
+                               [this](const std::string& link) { return target_of_link(link); });
+}
+
+std::string ProcessCalls::target_of_link(const std::string& path) const {
+    std::string target(PATH_MAX, '\0');
+    const long size = linux_call_(SYS_readlinkat, AT_FDCWD, path.c_str(), target.data(), PATH_MAX);
+    target.resize(static_cast<std::size_t>(std::max(size, 0L)));
+    return target;
+}
+
+std::variant<ProgramImage, LoadFailure> ProcessCalls::load(ProgramCommand command) {
+    command.working_folder = working_folder_;
+    command.caller = program_;
+    command.target_of = std::bind_front(&ProcessCalls::target_of_link, this);
+    command.copy_simulated = std::bind_front(&ProcessCalls::copy_program, this);
+    return load_image(context_.files, std::move(command));
+}
+
+long ProcessCalls::copy_program(const std::string& path, OwnedDescriptor& copy) {
+    struct stat status {};
+    if (const long error = linux_call_(SYS_newfstatat, AT_FDCWD, path.c_str(), &status, 0))
+        return error;
+    if (!S_ISREG(status.st_mode) || (status.st_mode & S_IXUSR) == 0) return -EACCES;
+    std::string bytes(static_cast<std::size_t>(status.st_size), '\0');
+    const long file = linux_call_(SYS_openat, AT_FDCWD, path.c_str(), O_RDONLY);
+    const long count = file < 0 ? file : linux_call_(SYS_read, file, bytes.data(), bytes.size());
+    linux_call_(SYS_close, file);
+    if (count < 0) return count;
+    copy = OwnedDescriptor(::memfd_create("program", MFD_CLOEXEC));
+    const bool is_copied = ::write(copy.number(), bytes.data(), bytes.size()) == count;
+    return is_copied ? 0 : kCallNotSimulated;
+}
+
 // "There is no such file" must not be the answer for a file that the user has only not named.
 long ProcessCalls::on_missing_file(ProcessCall& call, const std::string& path) {
     if (!only_looks(call.asked) || !RealFiles::is_withheld(path)) return -ENOENT;
@@ -87,16 +122,14 @@ std::optional<long> ProcessCalls::translate_path(ProcessCall& call, std::size_t 
     const std::string& base = folder != nullptr ? folder->description->path : working_folder_;
     std::string path = given.starts_with('/') ? given : given.empty() ? base : base + "/" + given;
     if (const std::optional<long> result = on_process_file(call, path, argument)) return result;
-    RealFiles::Found found = context_.files.find(path, follows_last_link(asked), program_);
+    RealFiles::Found found = find(path, follows_last_link(asked));
     if (found.node != nullptr) return on_real_path(call, found, argument + 1);
     if (const std::optional<long> result = on_own_descriptor(call, found.path)) return result;
-    if (asked.number == SYS_symlinkat) {  // the simulated Linux would not find its target
+    if (asked.number == SYS_symlinkat) {  // the simulated Linux would not find a real target
         const std::string target(asked.text(0));
-        if (context_.files
-                .find(target.starts_with('/') ? target : found.path + "/../" + target, true,
-                      program_)
+        if (find(target.starts_with('/') ? target : found.path + "/../" + target, true)
                 .has_met_node)
-            return call.not_simulated("makes a symbolic link to the real " + target);
+            context_.files.allow_links_to_real();
     }
     call.opened_path = found.path;
     if (folder != nullptr && !found.has_met_node) return std::nullopt;

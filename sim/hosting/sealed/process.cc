@@ -121,6 +121,7 @@ void Process::prepare_turn() {
     channel.last_id = tree_.table->last_id;
     channel.id = id_;
     channel.parent_id = entry_.parent;
+    channel.has_relatives = tree_.living.size() > 1;
     channel.wakes_shared_futexes |= std::exchange(entry_.wakes_shared_futexes, false);
     const long count =
         std::min(std::ssize(entry_.signals), std::ssize(channel.signals) - channel.signal_count);
@@ -264,20 +265,17 @@ void Process::execute(const SystemCall& asked, int slot) {
         while (std::ssize(texts) < count) text += texts.emplace_back(text).size() + 1;
         return texts;
     };
-    const auto image =
-        load_image(tree_.files, {next_texts(1)[0], next_texts(asked.arguments[1]),
-                                 next_texts(asked.arguments[2]), calls_.working_folder(),
-                                 calls_.program(), tree_.next_seed()});
+    const auto image = calls_.load({.path = next_texts(1)[0],
+                                    .words = next_texts(asked.arguments[1]),
+                                    .environment = next_texts(asked.arguments[2]),
+                                    .working_folder = {},
+                                    .seed = tree_.next_seed()});
     const auto* failure = std::get_if<LoadFailure>(&image);
     if (failure == nullptr) {
         const Channel& channel = guest_->channel();
         return begin(std::get<ProgramImage>(image), channel.start.kept, {channel.now});
     }
     if (failure->error != kCallNotSimulated) return answer(slot, failure->error);
-    if (!failure->simulated_path.empty()) {
-        if (const long error = calls_.error_of_running(failure->simulated_path))
-            return answer(slot, error);
-    }
     finish({EndKind::NotSimulated, 0, "calls execve, but " + failure->reason});
 }
 

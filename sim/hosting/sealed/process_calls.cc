@@ -6,11 +6,9 @@
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
-#include <sys/un.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -126,13 +124,6 @@ void ProcessCalls::begin_program(std::string path) {
     }
 }
 
-long ProcessCalls::error_of_running(const std::string& simulated_path) const {
-    struct stat status {};
-    const long result = linux_call_(SYS_newfstatat, AT_FDCWD, simulated_path.c_str(), &status, 0);
-    if (result < 0) return result == kCallNotSimulated ? 0 : result;
-    return S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0 ? 0 : -EACCES;
-}
-
 void ProcessCalls::end_process(SealedEnd& end) {
     context_.output.flush(begun_lines_);
     for (int number = 0; number < descriptors_.end(); ++number) descriptors_.close(number);
@@ -226,10 +217,9 @@ long ProcessCalls::carry_out(ProcessCall& call) {
 long ProcessCalls::on_first_attempt(ProcessCall& call) {
     const SystemCall& asked = call.asked;
     age_refusals(asked.number);
-    if (asked.number == SYS_prctl)
-        return refuse(fmt::format("the command {} of prctl", asked.integer(0)), EINVAL);
-    if (asked.number == SYS_umask) return std::exchange(umask_, asked.size(0) & 0777);
-    if (asked.number == SYS_prlimit64) return on_limit(asked);
+    if (const std::optional<long> result = on_setting(asked)) return *result;
+    if (asked.number == SYS_preadv2 || asked.number == SYS_pwritev2)
+        return refuse("the flags of preadv2 and pwritev2", EOPNOTSUPP);
     if (!shape_in_slot(asked.number, asked.arguments[1]).is_plain())
         return not_simulated_by_name(call);
     if (asked.number == SYS_signalfd4 && asked.integer(0) >= 0) return asked.integer(0);
@@ -244,42 +234,6 @@ long ProcessCalls::on_first_attempt(ProcessCall& call) {
     if (early) return *early;
     lend_settings(asked);
     return asked.number == SYS_mmap ? map_simulated_file(call) : forward(call);
-}
-
-// The simulated Linux has one umask and one working folder for all processes. Paths reach it as
-// absolute ones, except those in the addresses of Unix sockets.
-void ProcessCalls::lend_settings(const SystemCall& asked) {
-    if (asked.number == SYS_mkdirat || asked.number == SYS_bind ||
-        (asked.number == SYS_openat && (asked.integer(2) & (O_CREAT | O_TMPFILE)) != 0))
-        linux_call_(SYS_umask, umask_);
-    const std::size_t at = asked.number == SYS_sendto ? 4 : 1;
-    if (asked.number != SYS_bind && asked.number != SYS_connect && at == 1) return;
-    const auto* const address = asked.pointer<sockaddr_un>(at);
-    if (address != nullptr && asked.size(at + 1) > sizeof(sa_family_t) &&
-        address->sun_family == AF_UNIX && address->sun_path[0] != '/')
-        linux_call_(SYS_chdir, working_folder_.c_str());
-}
-
-// Only the limit of descriptors has an effect. The run has its own limits for memory and processes.
-long ProcessCalls::on_limit(const SystemCall& asked) {
-    const int resource = asked.integer(1);
-    if (resource < 0 || resource >= RLIMIT_NLIMITS) return -EINVAL;
-    if (asked.integer(0) != 0 && asked.integer(0) != entry_.id)
-        return refuse("the limits of another process", EPERM);
-    const auto [place, is_new] = limits_.try_emplace(resource);
-    if (is_new) linux_call_(SYS_prlimit64, 0, resource, 0, &place->second);
-    const rlimit before = place->second;
-    if (const auto* const wanted = asked.pointer<rlimit>(2)) {
-        if (wanted->rlim_cur > wanted->rlim_max) return -EINVAL;
-        if (wanted->rlim_max > before.rlim_max) return -EPERM;
-        if ((resource == RLIMIT_FSIZE || resource == RLIMIT_CPU) &&
-            wanted->rlim_cur != RLIM_INFINITY)
-            return refuse("a limit for the size of files or for CPU time", EPERM);
-        place->second = *wanted;
-        if (resource == RLIMIT_NOFILE) descriptors_.limit = wanted->rlim_cur;
-    }
-    if (auto* const old = asked.pointer<rlimit>(3)) *old = before;
-    return 0;
 }
 
 // The calls that change only the table of descriptors.

@@ -20,6 +20,7 @@
 #include "sim/hosting/sealed/descriptor_table.h"
 #include "sim/hosting/sealed/output_lines.h"
 #include "sim/hosting/sealed/process_table.h"
+#include "sim/hosting/sealed/program_image.h"
 #include "sim/hosting/sealed/real_files.h"
 
 namespace wavetank::sealed {
@@ -91,10 +92,9 @@ class ProcessCalls {
     void follow(const GuestNote& note, const char* bytes);
     void write_hints(Channel& channel) { descriptors_.write_hints(channel); }
 
-    const std::string& working_folder() const { return working_folder_; }
     const std::string& program() const { return program_; }
-    // What execve returns for this file, or zero if Linux would try to run it.
-    long error_of_running(const std::string& simulated_path) const;
+    // For execve. It fills in what the command needs to know about this process.
+    std::variant<ProgramImage, LoadFailure> load(ProgramCommand command);
     // After execve.
     void begin_program(std::string path);
     // Closes its descriptors, and adds a recent refusal to `end`.
@@ -115,8 +115,6 @@ class ProcessCalls {
     std::optional<long> translate(ProcessCall& call);
     long forward(ProcessCall& call);
     long forward_interrupted(ProcessCall& call);
-    void lend_settings(const SystemCall& asked);
-    long on_limit(const SystemCall& asked);
     long on_result(ProcessCall& call, long result);
     void note_wait(ProcessCall& call);
     long poll(ProcessCall& call);
@@ -124,6 +122,11 @@ class ProcessCalls {
     long refuse(std::string feature, int error);
     void age_refusals(long number);
     void forget_refusals();
+
+    // setting_calls.cc
+    std::optional<long> on_setting(const SystemCall& asked);
+    long on_limit(const SystemCall& asked);
+    void lend_settings(const SystemCall& asked);
 
     // indirect_calls.cc
     std::optional<long> translate_message(ProcessCall& call);
@@ -137,6 +140,9 @@ class ProcessCalls {
 
     // path_calls.cc
     std::optional<long> translate_path(ProcessCall& call, std::size_t argument, bool has_folder);
+    RealFiles::Found find(std::string_view path, bool follows_last_link);
+    std::string target_of_link(const std::string& path) const;
+    long copy_program(const std::string& path, OwnedDescriptor& copy);
     long on_real_path(ProcessCall& call, const RealFiles::Found& found, std::size_t argument);
     long open_real(ProcessCall& call, RealFiles::Node& node);
     std::optional<long> on_own_descriptor(ProcessCall& call, std::string& path);

@@ -68,15 +68,18 @@ class ImageLoader {
     bool open(const std::string& path) {
         const RealFiles::Found found =
             files_.find(path.starts_with('/') ? path : command_.working_folder + "/" + path, true,
-                        command_.caller);
+                        command_.caller, command_.target_of);
         if (found.is_hidden()) return fail(kCallNotSimulated, found.path, found.words_of_hidden());
         if (found.node == nullptr || found.error != 0) {
             if (RealFiles::is_withheld(found.path))
                 return fail(kCallNotSimulated, found.path, "is outside the readable folders");
             if (found.node != nullptr) return fail(found.error, path, "does not exist");
-            fail(kCallNotSimulated, found.path, "is no file of a readable folder");
-            failure_.simulated_path = found.path;
-            return false;
+            if (!command_.copy_simulated)
+                return fail(kCallNotSimulated, found.path, "is no file of a readable folder");
+            opened_path_ = found.path;
+            opened_node_ = nullptr;
+            const long error = command_.copy_simulated(found.path, image_.files.emplace_back());
+            return error == 0 || fail(error, path, "cannot be read");
         }
         if (!found.node->is(S_IFREG) || (found.node->status.st_mode & S_IXUSR) == 0)
             return fail(-EACCES, path, "is not executable");
@@ -139,7 +142,8 @@ class ImageLoader {
             image_.segments.push_back(
                 {{base + part.p_vaddr, part.p_offset, part.p_filesz, part.p_memsz, protection},
                  file.number(),
-                 RealFiles::random_instructions_in(*opened_node_)});
+                 opened_node_ != nullptr ? RealFiles::random_instructions_in(*opened_node_)
+                                         : RandomInstructions{}});
         }
         if (head.e_ident[EI_CLASS] == ELFCLASS64 && head.e_machine == EM_X86_64 &&
             elf.headers != 0 &&
@@ -189,7 +193,7 @@ class ImageLoader {
     ProgramCommand command_;
     ProgramImage image_;
     std::string opened_path_;
-    const RealFiles::Node* opened_node_ = nullptr;
+    const RealFiles::Node* opened_node_ = nullptr;  // null for a simulated file
     LoadFailure failure_{};
 };
 

@@ -3,6 +3,7 @@
 // result.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -20,6 +21,10 @@ struct ProgramCommand {
     std::string working_folder;
     std::string caller = {};  // its /proc/self/exe
     uint64_t seed = 0;
+    // Without these two, it must be a real file. The second one makes a real copy of a simulated
+    // file, and returns zero or the error of execve.
+    RealFiles::TargetOfLink target_of = {};
+    std::function<long(const std::string& path, OwnedDescriptor& copy)> copy_simulated = {};
 };
 
 struct ProgramImage {
@@ -40,7 +45,6 @@ struct ProgramImage {
 struct LoadFailure {
     long error;  // as execve returns it, or kCallNotSimulated
     std::string reason;
-    std::string simulated_path = {};  // if the program could only be a simulated file
 };
 
 std::variant<ProgramImage, LoadFailure> load_image(RealFiles& files, ProgramCommand command);

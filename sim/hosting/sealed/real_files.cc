@@ -296,7 +296,7 @@ RealFiles::Node* RealFiles::library_at(std::string_view asked) {
 }
 
 RealFiles::Found RealFiles::find(std::string_view path, bool follows_last_link,
-                                 const std::string& program) {
+                                 const std::string& program, const TargetOfLink& target_of) {
     constexpr int kLinksMax = 40;
     if (Node* const library = library_at(path)) return {library, 0, library->path, true};
     Found found;
@@ -315,11 +315,16 @@ RealFiles::Found RealFiles::find(std::string_view path, bool follows_last_link,
         if (step != "/..") found.path += step;
         if (step == "/.." && folder_size > 0) found.path.erase(found.path.rfind('/'));
         found.node = node_at(found.path);
-        if (found.node == nullptr) continue;
-        found.has_met_node = true;
-        if (!found.node->is(S_IFLNK) || (rest.empty() && !follows_last_link)) continue;
+        found.has_met_node |= found.node != nullptr;
+        if (rest.empty() && !follows_last_link) continue;
+        std::string target;
+        if (found.node != nullptr && found.node->is(S_IFLNK))
+            target = found.node->text.empty() ? program : found.node->text;
+        if (found.node == nullptr && has_links_to_real_ && target_of &&
+            !lies_in(found.path, "/proc"))
+            target = target_of(found.path);
+        if (target.empty()) continue;
         if (++links > kLinksMax) return {found.node, -ELOOP, found.path, true};
-        const std::string& target = found.node->text.empty() ? program : found.node->text;
         rest.insert(0, "/" + target);
         found.path.resize(target.starts_with('/') ? 0 : folder_size);
         found.node = nullptr;

@@ -72,7 +72,12 @@ class RealFiles {
         std::string words_of_hidden() const;
     };
     // `path` is absolute. `program` is the target of /proc/self/exe.
-    Found find(std::string_view path, bool follows_last_link, const std::string& program);
+    // `target_of` returns the target of a simulated link, and is empty for any other file. It is
+    // asked only after allow_links_to_real.
+    using TargetOfLink = std::function<std::string(const std::string& path)>;
+    Found find(std::string_view path, bool follows_last_link, const std::string& program,
+               const TargetOfLink& target_of = {});
+    void allow_links_to_real() { has_links_to_real_ = true; }
     // Requires a regular file. It is none if the machine refuses.
     OwnedDescriptor open(Node& file);
     // Requires a folder. They are sorted, and begin with "." and "..".
@@ -97,6 +102,7 @@ class RealFiles {
     std::vector<ReadablePath> named_;
     std::optional<std::string> project_;  // its real path
     OnOpened on_opened_;
+    bool has_links_to_real_ = false;
     std::map<std::string, std::optional<Node>> nodes_;
     std::map<std::string, Node> libraries_;  // outside the folders of runtimes
 };

@@ -266,6 +266,22 @@ long end_select(const HostCall& own) {
 
 // --- The end of a call ---
 
+bool reads_attribute(long number) {
+    return number == SYS_getxattr || number == SYS_lgetxattr;
+}
+
+// No file has extended attributes, so these calls only ask whether it exists.
+TrappedCall without_attributes(const TrappedCall& call) {
+    const long file = call.arguments[0];
+    // clang-format off
+    switch (call.number) {
+        case SYS_getxattr: case SYS_listxattr: return {SYS_faccessat2, {AT_FDCWD, file}};
+        case SYS_lgetxattr: case SYS_llistxattr: return {SYS_faccessat2, {AT_FDCWD, file, 0, AT_SYMLINK_NOFOLLOW}};
+        default: return call;
+    }
+    // clang-format on
+}
+
 long copy_results(const HostCall& own, long result) {
     if (is_select(own.call)) return end_select(own);
     if (own.is_transfer && !own.transfer.writes) {
@@ -311,7 +327,7 @@ long result_of(const HostCall& own) {
             own.thread->registers[REG_RDX] = slot.arguments[3];
             return slot.arguments[0];
         default:
-            return copy_results(own, slot.result);
+            return reads_attribute(own.whole.number) ? -ENODATA : copy_results(own, slot.result);
     }
 }
 
@@ -379,7 +395,7 @@ long begin_host_call(TrappedCall call) {
     generalize(call);
     if (size_of_batch(call) <= 0) return size_of_batch(call) == 0 ? 0 : -EINVAL;
     ByteTransfer transfer{};
-    const bool is_transfer = as_transfer(item_of_batch(call, 0), transfer);
+    const bool is_transfer = as_transfer(without_attributes(item_of_batch(call, 0)), transfer);
     const bool is_batch = call.number == SYS_sendmmsg || call.number == SYS_recvmmsg;
     if (long result = 0; is_transfer && !is_batch && answer_from_hint(transfer, result))
         return result;

@@ -174,10 +174,38 @@ long on_thread_call(const TrappedCall& call) {
             return on_prctl(call);
         case SYS_getrandom:
             return fill_with_chance(call.pointer(0), call.arguments[1]);
-        case SYS_sched_getaffinity:  // there is one processor
-            if (call.word(1) < sizeof(uint64_t)) return -EINVAL;
+        default:
+            return kNotHere;
+    }
+}
+
+// There is one processor, and one policy for it. Policies for real time need privileges.
+long on_scheduler_call(const TrappedCall& call) {
+    const auto is_real_time = [](int policy) { return policy == SCHED_FIFO || policy == SCHED_RR; };
+    const int first = call.integer(0);
+    switch (call.number) {
+        case SYS_sched_getaffinity:
+            if (first < 0 || call.word(1) < sizeof(uint64_t)) return first < 0 ? -ESRCH : -EINVAL;
             *call.pointer<uint64_t>(2) = 1;
             return sizeof(uint64_t);
+        case SYS_sched_setaffinity:
+            return first < 0                                         ? -ESRCH
+                   : call.word(1) > 0 && (*call.pointer(2) & 1) != 0 ? 0
+                                                                     : -EINVAL;
+        case SYS_sched_getparam:
+            return first < 0 ? -EINVAL : clear_answer(call, 1, sizeof(int));
+        case SYS_sched_setparam:
+            return first < 0 || *call.pointer<int>(1) != 0 ? -EINVAL : 0;
+        case SYS_sched_getscheduler:
+            return first < 0 ? -EINVAL : SCHED_OTHER;
+        case SYS_sched_setscheduler:
+            return first < 0 ? -EINVAL : is_real_time(call.integer(1)) ? -EPERM : 0;
+        case SYS_sched_get_priority_min:
+        case SYS_sched_get_priority_max:
+            if (first < 0 || first > SCHED_DEADLINE) return -EINVAL;
+            return !is_real_time(first) ? 0 : call.number == SYS_sched_get_priority_min ? 1 : 99;
+        case SYS_sched_rr_get_interval:
+            return clear_answer(call, 1, sizeof(timespec));
         default:
             return kNotHere;
     }
@@ -195,20 +223,17 @@ long on_harmless_call(const TrappedCall& call) {
             return 0;
         case SYS_capget: return clear_answer(call, 1, 6 * sizeof(uint32_t));
         case SYS_getcpu: return clear_answer(call, 0, sizeof(int)) + clear_answer(call, 1, sizeof(int));
-        case SYS_sched_getparam: return clear_answer(call, 1, sizeof(int));
-        case SYS_getpriority: return 20;  // stands for the priority zero
         case SYS_io_cancel: return -EINVAL;  // as for each request on a file
-        case SYS_getxattr: case SYS_lgetxattr: case SYS_fgetxattr: return -ENODATA;
-        case SYS_listxattr: case SYS_llistxattr: case SYS_flistxattr: case SYS_getgroups:
-        case SYS_set_robust_list: case SYS_sched_setaffinity: case SYS_sched_getscheduler:
-        case SYS_sched_setscheduler: case SYS_sched_setparam: case SYS_sched_get_priority_min:
-        case SYS_sched_get_priority_max: case SYS_setpriority: case SYS_ioprio_set:
-        case SYS_ioprio_get: case SYS_mlock: case SYS_mlock2: case SYS_munlock:
+        case SYS_fgetxattr: return -ENODATA;
+        case SYS_flistxattr: case SYS_getgroups:
+        case SYS_set_robust_list: case SYS_ioprio_set: case SYS_ioprio_get: case SYS_mlock:
+        case SYS_mlock2: case SYS_munlock:
         case SYS_mlockall: case SYS_munlockall: case SYS_membarrier:
             return 0;
         // Older kernels and those without NUMA answer so, and runtimes then take another way.
         case SYS_clone3: case SYS_rseq: case SYS_statx: case SYS_openat2: case SYS_pkey_alloc:
-        case SYS_pidfd_open: case SYS_get_mempolicy: case SYS_set_mempolicy: case SYS_mbind:
+        case SYS_pidfd_open: case SYS_pidfd_send_signal: case SYS_get_mempolicy:
+        case SYS_set_mempolicy: case SYS_mbind:
             return -ENOSYS;
         default: return kNotHere;
     }
@@ -223,6 +248,7 @@ long carry_out(TrappedCall call) {
     long result = on_thread_call(call);
     if (result == kNotHere) result = on_clock_call(call);
     if (result == kNotHere) result = on_memory_call(call);
+    if (result == kNotHere) result = on_scheduler_call(call);
     if (result == kNotHere) result = on_harmless_call(call);
     if (result != kNotHere || on_signal_call(call, result) || on_timer_call(call, result))
         return result;

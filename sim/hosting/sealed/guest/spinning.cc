@@ -68,7 +68,8 @@ void step(const mcontext_t& state, uint64_t registers) {
 void suspect_spinning(ucontext_t& context) {
     ++silent_ticks;
     if (silent_ticks < 2 || (silent_ticks & (silent_ticks - 1)) != 0) return;
-    if (probe.phase != Probe::Phase::Off || !has_other_threads()) return;
+    if (probe.phase != Probe::Phase::Off || !(has_other_threads() || channel().has_relatives))
+        return;
     probe.phase = Probe::Phase::Begins;
     context.uc_mcontext.gregs[REG_EFL] |= kTrapFlag;
 }

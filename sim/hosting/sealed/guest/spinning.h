@@ -1,4 +1,4 @@
-// Lets the other threads run while one waits for them in a loop without system calls.
+// Lets the other threads and processes run while one waits for them in a loop without system calls.
 //
 // Only a real timer can notice such a loop, and it fires at another instruction in each run. So the
 // guest then steps through the program. If its registers and the top of its stack come back to the

@@ -78,6 +78,8 @@ static void spawn(void) {
     char line[10] = "";
     FILE* const output = popen("umask 077; : >private; echo a | tr a b", "r");
     REQUIRE(fgets(line, sizeof line, output) && strcmp(line, "b\n") == 0 && pclose(output) == 0);
+    REQUIRE(system("ln -s /bin/sh shell && echo '#!./shell\nexit 6' >script && chmod +x script && "
+                   "./script") == W_EXITCODE(6, 0));
     struct stat status;
     REQUIRE(stat("private", &status) == 0 && (status.st_mode & 077) == 0);
     REQUIRE(umask(0) != 077);
@@ -91,6 +93,7 @@ static void spawn(void) {
 static void share_with_child(void) {
     const int file = open("shared", O_RDWR | O_CREAT, 0600);
     struct flock lock = {.l_type = F_WRLCK};
+    REQUIRE(fcntl(0, F_OFD_SETLK, &(struct flock){0}) == 0 || errno == EBADF || errno == EINVAL);
     REQUIRE(ftruncate(file, 4096) == 0 && fcntl(file, F_SETLK, &lock) == 0);
     sem_t* const ready = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     sem_init(ready, 1, 0);

@@ -127,7 +127,7 @@ TEST(Seal, OnlyARecentRefusalExplainsAFailure) {
         EXPECT_EQ(process.end().value().deed, kFails);
         return process.end().value().refused;
     };
-    EXPECT_THAT(refusal_of("probe stray prctl x || exit 1"), HasSubstr("12345 of prctl"));
+    EXPECT_THAT(refusal_of("probe stray prctl x || exit 1"), HasSubstr("option 12345"));
     EXPECT_THAT(refusal_of("read x </proc/unknown || exit 1"), HasSubstr("/proc/unknown"));
     EXPECT_EQ(refusal_of("read x </proc/unknown; for i in $(seq 300); do : >f; done; exit 1"), "");
 }
