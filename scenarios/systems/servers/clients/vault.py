@@ -3,8 +3,8 @@
 
 usage: vault.py initialize|unseal IP,IP,...
 
-`initialize` is a set-up, which Wavetank repeats until it succeeds. So it must be able to go on after
-an attempt that has ended half way. `unseal` is a workload that checks nothing.
+`initialize` is a set-up, which Wavetank repeats until it succeeds. So it must be able to go on
+after an attempt that has ended half way. `unseal` is a workload that checks nothing.
 """
 import contextlib
 import http.client

@@ -2,6 +2,7 @@
 """The rule of watch_rule.py or lease_rule.py for etcd, through its JSON gateway.
 
 usage: etcd.py watch|lease IP,IP,...
+       etcd.py compact IP                 a fault: drops all revisions but the newest
 """
 import base64
 import contextlib
@@ -86,5 +87,8 @@ class Etcd:
 ips = sys.argv[2].split(",")
 if sys.argv[1] == "watch":
     watch_rule.run([Etcd(ip) for ip in ips])
+elif sys.argv[1] == "compact":
+    etcd = Etcd(ips[0])
+    etcd.call("kv/compaction", revision=etcd.call("kv/range", key=KEY)["header"]["revision"])
 else:
     lease_rule.run(Etcd, ips)

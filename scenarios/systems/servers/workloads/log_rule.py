@@ -11,10 +11,14 @@ from typing import Callable, Iterable, Protocol
 import workload
 
 PAUSE_SECONDS = 0.25
+PATIENCE_SECONDS = 120
 
 
 class Log(Protocol):
     """A connection to one server. Its methods raise OSError unless they have surely succeeded."""
+
+    def create(self) -> None:
+        """Creates the log, unless it exists."""
 
     def append(self, value: str) -> None: ...
 
@@ -34,7 +38,6 @@ def append(log: Log, value: str) -> None:
     sent[value] = next(clock)
     log.append(value)
     acknowledged[value] = next(clock)
-    print("wavetank: ok", flush=True)
 
 
 def write(connect: Callable[[str], Log], ip: str) -> None:
@@ -67,19 +70,28 @@ def judge(found: list[str], required: list[str]) -> None:
     workload.succeed(len(required), "acknowledged values")
 
 
+def append_last(connect: Callable[[str], Log], ips: list[str]) -> tuple[Log, str]:
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    for attempt in itertools.count():
+        try:
+            log, last = connect(ips[attempt % len(ips)]), f"{next(clock)}@last"
+            if attempt >= len(ips):
+                log.create()  # If the whole log is lost, the new one shows that.
+            append(log, last)
+            break
+        except OSError as error:
+            if time.monotonic() > deadline:
+                workload.cannot_tell(f"the log takes no value after the recovery: {error!r}")
+            time.sleep(1)
+    return log, last
+
+
 def run(connect: Callable[[str], Log], ips: list[str]) -> None:
     for ip in ips:
         workload.start(write, connect, ip)
     while not workload.has_recovered():
         time.sleep(PAUSE_SECONDS)
     required = list(acknowledged)
-    for ip in itertools.cycle(ips):
-        try:
-            log, last = connect(ip), f"{next(clock)}@last"
-            append(log, last)
-        except OSError as error:
-            print(f"the last append at {ip} has failed: {error!r}", flush=True)
-            time.sleep(PAUSE_SECONDS)
-            continue
-        # Reading may empty a queue, so it is not repeated: an error means "cannot tell".
-        judge(list(log.read_through(last)), required)
+    log, last = append_last(connect, ips)
+    # Reading may empty a queue, so it is not repeated: an error means "cannot tell".
+    judge(list(log.read_through(last)), required)

@@ -46,6 +46,10 @@ class Stream:
             raise OSError(answer["error"])
         return answer
 
+    def create(self) -> None:
+        self.call("$JS.API.STREAM.CREATE.LOG", json.dumps(  # A stream has at most five copies.
+            dict(name="LOG", subjects=["log"], storage="file", num_replicas=min(len(ips), 5))))
+
     def append(self, value: str) -> None:
         self.last_sequence = self.call("log", value)["seq"]
 
@@ -70,7 +74,6 @@ class Stream:
 
 ips = sys.argv[2].split(",")
 if sys.argv[1] == "create":
-    Stream(ips[0]).call("$JS.API.STREAM.CREATE.LOG", json.dumps(
-        {"name": "LOG", "subjects": ["log"], "storage": "file", "num_replicas": min(len(ips), 5)}))
+    Stream(ips[0]).create()
 else:
     log_rule.run(Stream, ips)

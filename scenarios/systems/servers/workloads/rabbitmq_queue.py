@@ -4,8 +4,8 @@
 usage: rabbitmq_queue.py create|append IP,IP,...
 """
 import contextlib
+import socket
 import sys
-import time
 from typing import Iterator
 
 import log_rule
@@ -30,6 +30,11 @@ class Queue:
             self.channel = self.connection.channel()
             self.channel.confirm_delivery()
 
+    def create(self) -> None:
+        with as_os_error():
+            self.channel.queue_declare("log", durable=True, arguments={
+                "x-queue-type": "quorum", "x-quorum-initial-group-size": len(ips)})
+
     def append(self, value: str) -> None:
         # Without `mandatory`, RabbitMQ also confirms a message that has reached no queue.
         with as_os_error():
@@ -47,19 +52,11 @@ class Queue:
             self.connection.close()
 
 
-def create(ips: list[str]) -> None:
-    # A queue gets copies only on the servers that have joined. They listen only after that.
-    for ip in ips:
-        while True:
-            with contextlib.suppress(OSError):
-                Queue(ip).close()
-                break
-            time.sleep(0.5)
-    Queue(ips[0]).channel.queue_declare("log", durable=True, arguments={
-        "x-queue-type": "quorum", "x-quorum-initial-group-size": len(ips)})
-
-
+ips = sys.argv[2].split(",")
 if sys.argv[1] == "create":
-    create(sys.argv[2].split(","))
+    # A queue gets copies only on the servers that have joined. They listen only after that.
+    for each in ips:
+        socket.create_connection((each, 5672), timeout=3).close()
+    Queue(ips[0]).create()
 else:
-    log_rule.run(Queue, sys.argv[2].split(","))
+    log_rule.run(Queue, ips)

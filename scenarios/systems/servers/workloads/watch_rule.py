@@ -1,7 +1,7 @@
 """The rule of a watch: it shows each change of a key once, in order, and as it was written.
 
-A writer changes one key, and each server has a watcher. After an error, a watcher goes on behind the
-last change that it has seen. For your own server, write a `Store`.
+A writer changes one key, and each server has a watcher. After an error, a watcher goes on behind
+the last change that it has seen. For your own server, write a `Store`.
 """
 import itertools
 import time
@@ -44,7 +44,7 @@ def agree(revision: int, value: str, ip: str) -> None:
 
 
 def follow(store: Store) -> None:
-    last = None
+    last: Change | None = None
     while True:
         try:
             for change in store.watch(last.revision if last else None):
