@@ -21,8 +21,8 @@ printf 'module example.org/mine\n\ngo 1.19\n' >mine/go.mod
 for version in 'go1.21.13 linux/amd64' 'go1.99.0 linux/amd64' 'go1.260 linux/amd64' 'go1.26.3 linux/arm64' ''; do
     printf '#!/bin/sh\n[ -n "%s" ] && echo go version "%s"\n' "$version" "$version" >other/go
     chmod +x other/go
-    if WAVETANK_GO=other/go "$build" mine mine.so 2>said; then fail "'$version' is accepted"; fi
-    if ! grep -qF "is ${version:-not found}" said || ! grep -q 'micromamba create' said; then
+    if WAVETANK_GO='' PATH=$work/other:$PATH "$build" mine mine.so 2>said; then fail "'$version' is accepted"; fi
+    if ! grep -qF "is ${version:-not found}" said || ! grep -q 'micromamba create' said || ! grep -qe --exec said; then
         fail "for '$version', build.sh says: $(cat said)"
     fi
 done

@@ -29,15 +29,10 @@ choose_go() {
     if ! is_known_go "$version"; then
         problem="\`$go\` is ${version#go version }"
         [ -n "$version" ] || problem="\`$go\` is not found or does not run"
-        go=/usr/lib/go-1.19/bin/go
-        if [ -n "${WAVETANK_GO:-}" ] || [ ! -x $go ]; then
-            echo "error: $problem." >&2
-            tell_how_to_get_go
-            exit 1
-        fi
-        echo "note: $problem, so Debian's Go 1.19 is used. The kit works with Go $known_go." >&2
-        unset GOROOT
-        version=$($go version)
+        echo "error: $problem." >&2
+        tell_how_to_get_go
+        echo "With any Go, you can build your server as a program, and test it with \`wavetank run --exec\`." >&2
+        exit 1
     fi
     go_minor=${version#go version go1.}
     go_minor=${go_minor%%[!0-9]*}

@@ -211,6 +211,8 @@ bool LibraryLinux::ignores_sigpipe() {
 // --- A kit ---
 
 long LibraryLinux::call_of_kit(wt_system_call& asked) {
+    // A kit asks once in a process, so this must leave no trace in the run.
+    if (asked.number == kUseOfCall) return std::to_underlying(use_of_call(asked.arguments[0]));
     std::list<KitCall>& waiting = start_.waiting;
     std::list<KitCall>& spare = start_.spare;
     auto own = std::ranges::find(waiting, asked.token, &KitCall::token);

@@ -13,6 +13,15 @@
 namespace wavetank {
 namespace {
 
+long refuse_absent(SystemCall& call) {
+    const std::string name = name_of_system_call(call.number);
+    if (name.ends_with("xattr")) return call.refuse("extended attributes", EOPNOTSUPP);
+    return call.refuse(call.number == SYS_io_uring_setup ? "io_uring" : "the system call " + name,
+                       ENOSYS);
+}
+
+}  // namespace
+
 UseOfCall use_of_call(long number) {
     SystemCall call{number};
     generalize(call);
@@ -27,15 +36,6 @@ UseOfCall use_of_call(long number) {
                ? UseOfCall::OnOneDescriptor
                : UseOfCall::Other;
 }
-
-long refuse_absent(SystemCall& call) {
-    const std::string name = name_of_system_call(call.number);
-    if (name.ends_with("xattr")) return call.refuse("extended attributes", EOPNOTSUPP);
-    return call.refuse(call.number == SYS_io_uring_setup ? "io_uring" : "the system call " + name,
-                       ENOSYS);
-}
-
-}  // namespace
 
 std::string name_of_system_call(long number) {
     constexpr std::pair<long, const char*> kNames[] = {
@@ -138,8 +138,6 @@ long SimLinux::answer_host(SystemCall& call) {
             return file == nullptr ? -EBADF : reinterpret_cast<long>(file);
         case kBytesOfFiles:
             return static_cast<long>(files_.bytes_of_files());
-        case kUseOfCall:
-            return std::to_underlying(use_of_call(call.arguments[0]));
         default:
             return call.not_simulated();
     }

@@ -34,6 +34,12 @@ enum class CallGroup : uint8_t;
 // "openat"; the number if it has no name.
 std::string name_of_system_call(long number);
 
+// What call_table.h says about a call, for a kit that cannot include it. The kit asks with the call
+// kUseOfCall, whose argument is the number.
+enum class UseOfCall : uint8_t { Other, OnOneDescriptor, OnNoFile };
+inline constexpr long kUseOfCall = -14;
+UseOfCall use_of_call(long number);
+
 class SimLinux {
  public:
     // The arguments outlive this object.

@@ -28,9 +28,6 @@ inline constexpr long kBytesOfFiles = -12;
 // Returns a key that this descriptor shares with its copies, or -EBADF. It is an address, so its
 // value must not change the run.
 inline constexpr long kIdentityOfFile = -13;
-// Returns what call_table.h says about the call with this number, for a kit that cannot include it.
-inline constexpr long kUseOfCall = -14;
-enum class UseOfCall : uint8_t { Other, OnOneDescriptor, OnNoFile };
 
 // A call that waits is made again with the same object, which has its progress. That object owns
 // nothing meanwhile, so a crash may abandon it.

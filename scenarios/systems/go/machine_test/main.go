@@ -27,13 +27,12 @@ var cases = map[string]func(host *wavetank.Host){
 	"mapping": testMapping, "holes": testHoles, "file_locks": testFileLocks, "questions": testQuestions,
 	"options": testOptions, "entry": func(*wavetank.Host) {}, "entry_writes": func(*wavetank.Host) {},
 	"wall": testWall, "refused": testRefused, "written_mapping": testWrittenMapping, "old_mapping": testOldMapping, "names": testNames,
-	"clock": testClock, "steps": testSteps, "broken_pipe": testBrokenPipe, "keepalive": testKeepalive, "variables": testVariables,
+	"udp": testUdp, "clock": testClock, "steps": testSteps, "broken_pipe": testBrokenPipe, "keepalive": testKeepalive, "variables": testVariables,
 	"start_waits": func(*wavetank.Host) {}, "init_listens": func(*wavetank.Host) {}, "stalls": func(*wavetank.Host) { deadlock() },
 	"init_writes": func(*wavetank.Host) { must(os.WriteFile("made/by/init/file", nil, 0o644)) },
 	"symlink":     func(*wavetank.Host) { must(os.Symlink("a", "b")); expect(get(os.Readlink("b")) == "a") },
 	"slow_start":  func(*wavetank.Host) { time.Sleep(time.Second); expect(promised.lives > 3, promised) },
 
-	"udp":     func(*wavetank.Host) { _, _ = get(net.Dial("udp", "server2:9")).Write([]byte{1}) },
 	"name":    func(*wavetank.Host) { _, _ = net.Dial("tcp", "nobody.invalid:9") },
 	"program": func(*wavetank.Host) { _ = exec.Command("/usr/bin/true").Run() },
 	"times":   func(*wavetank.Host) { _ = syscall.Utimes("out", make([]syscall.Timeval, 2)) },
@@ -103,6 +102,8 @@ func testProcess(host *wavetank.Host) {
 	var limit syscall.Rlimit
 	must(syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit))
 	must(syscall.Setrlimit(syscall.RLIMIT_NOFILE, &limit))
+	expect(limit.Max == 65536 && os.Getuid() == 1000, "the real process has answered", limit, os.Getuid())
+	expect(strings.HasPrefix(string(get(os.ReadFile(fmt.Sprint("/proc/", os.Getpid(), "/status")))), "Name:\tserver\n"))
 	must(syscall.Getrusage(syscall.RUSAGE_SELF, new(syscall.Rusage)))
 	must(syscall.Munmap(get(syscall.Mmap(-1, 0, 4096, syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_SHARED))))
 	get(get(os.Open("/proc/self/fd")).Readdir(0))
@@ -115,6 +116,21 @@ func testProcess(host *wavetank.Host) {
 	// The digest shows whether these repeat.
 	host.Send(1, append(random, get(os.CreateTemp("", "")).Name()...))
 	time.Sleep(2 * time.Second)
+}
+
+// Server 1 repeats its question, because the network may lose it.
+func testUdp(host *wavetank.Host) {
+	socket, buffer := get(net.ListenUDP("udp", &net.UDPAddr{Port: 7946})), make([]byte, 4)
+	for host.ID != 1 {
+		_, _, flags, from, err := socket.ReadMsgUDP(buffer, nil)
+		expect(err == nil && flags == syscall.MSG_TRUNC && from.String() == "10.0.0.1:7946", err, flags, from)
+		get(socket.WriteTo(buffer, from))
+	}
+	for string(buffer) != "ping" {
+		get(socket.WriteTo([]byte("ping, cut"), get(net.ResolveUDPAddr("udp", "server2:7946"))))
+		must(socket.SetReadDeadline(time.Now().Add(time.Second)))
+		_, _, _ = socket.ReadFrom(buffer)
+	}
 }
 
 // The function init has opened the file.

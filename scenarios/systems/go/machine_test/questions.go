@@ -48,6 +48,6 @@ func testQuestions(*wavetank.Host) {
 	must(syscall.Statfs("/proc/self", &byPath))
 	expect(byPath.Type == unix.PROC_SUPER_MAGIC)
 	_, err := syscall.Getxattr("file", "user.name", nil)
-	expectError(err, syscall.ENOTSUP)
+	expectError(err, syscall.ENODATA)
 	panic("all questions are answered")
 }

@@ -15,12 +15,13 @@ cd "$work"
 gives() {
     sed "\$i ${4:-#}" "$here/case.textproto" >case.textproto
     # The other cases send nothing between servers.
-    [[ $1 =~ ^(streams|reset|http|keepalive|grpc)$ ]] || sed -i '/^network/d' case.textproto
+    [[ $1 =~ ^(streams|udp|reset|http|keepalive|grpc)$ ]] || sed -i '/^network/d' case.textproto
     CASE=$1 ends "$2" run case.textproto --system "$library" --seeds "1..$3" --check-determinism --jobs 1 --out failures
     tr -s ' \n' ' ' <out >>err
 }
 gives conn 0 1
 gives streams 0 2
+gives udp 0 3
 gives reset 0 5 'step { after: "10s" crash { target { servers: 2 } cause: POWER_CUT restart_after: "10s" } }'
 gives options 0 1
 gives questions 1 1 && says 'all questions are answered'
@@ -76,7 +77,6 @@ EXT4=yes gives slow_start 0 3 "disk { write { constant: \"20ms\" } } $crashes"
 [[ ${3:-} != grpc ]] || gives grpc 0 3 'step { after: "10s" crash { target { servers: 2 } restart_after: "2s" } }'
 [[ -z $(find . -name 'done*' -o -name unsynced) ]] || fail "a simulated file is on the real disk"
 
-gives udp 2 1 && says 'Write in .*main.go:[0-9]+.* sends a datagram by UDP'
 gives name 2 1 && says 'looks up the name "nobody.invalid"'
 gives program 2 1 && says 'exec...Cmd..Run in .* starts a program'
 gives times 2 1 && says "syscall.Utimes in .* makes Linux's system call"
@@ -85,7 +85,7 @@ gives raw 2 1 && says "main.go:[0-9]+.* makes Linux's system call 272 .unshare"
 gives user 2 1 && says 'syscall.Setuid in .*main.go:[0-9]+'
 gives unknown 2 1 && says 'system call 9999'
 gives assembly 2 1 && says 'unix.SyscallNoError in .*main.go:[0-9]+.* in assembly code'
-gives guess 2 1 && says 'unix.Fallocate in .*main.go:[0-9]+.* only guesses'
+gives guess 2 1 && says 'unix.Fallocate in .*main.go:[0-9]+.* asks for the mode 0x8 of fallocate'
 gives pipe 2 1 && says 'waits for a real descriptor'
 for each in held held_by_reader held_for_reader; do
     gives $each 2 1 "$crash" && says 'locks.go:[0-9]+.* a mutex that a server held or waited for when it crashed'

@@ -151,8 +151,10 @@ void race_in_stdio(bool renames) {
 }
 
 [[gnu::noinline]] void do_deed(const std::string& deed) {
-    if (deed == "io_uring") syscall(SYS_io_uring_setup, 1, nullptr);
-    if (deed == "io_uring_in_assembly") in_assembly(SYS_io_uring_setup, 1, 0, 0);
+    if (deed == "unknown") syscall(SYS_semget, 0, 0, 0);
+    if (deed == "unknown_in_assembly") in_assembly(SYS_semget, 0, 0, 0);
+    if (deed.ends_with("io_uring") && syscall(SYS_io_uring_setup, 1, nullptr) < 0)
+        assert(deed != "needs_io_uring");
     if (deed == "program") assert(std::system("true") == 0);  // NOLINT(*-command-processor)
     if (deed == "name") address_of("raft-2");
     if (deed == "abort") std::abort();
@@ -197,4 +199,8 @@ void wavetank_receive(void*, uint32_t, wt_bytes message) {
     assert(std::string(static_cast<const char*>(message.data)).starts_with("/tmp/file"));
 }
 void wavetank_request(void*, uint64_t, wt_bytes, int) {}
-void wavetank_look(void*, wt_state*) {}
+void wavetank_look(void*, wt_state* state) {
+    if (!setting("DEED").starts_with("all_lead")) return;
+    state->term = 1;
+    state->role = WT_LEADER;
+}

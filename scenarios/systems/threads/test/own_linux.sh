@@ -26,8 +26,12 @@ is_unknown() {
     tr -s ' \n' ' ' <out >err
     says "$2"
 }
-is_unknown io_uring 'in do_deed, makes the system call io_uring_setup'
-is_unknown io_uring_in_assembly 'makes the system call io_uring_setup'
+is_unknown unknown 'in do_deed, makes the system call semget'
+is_unknown unknown_in_assembly 'makes the system call semget'
+DEED=tries_io_uring ends 0 run crash.textproto "${library[@]}" --seed 1
+is_unknown needs_io_uring 'has asked for io_uring'
+DEED=all_lead ends 1 run crash.textproto "${library[@]}" --seed 1
+is_unknown all_lead_without_io_uring 'has asked for io_uring'
 is_unknown program 'in do_deed, starts a program'
 is_unknown name "looks up the name 'raft-2'"
 

@@ -14,9 +14,14 @@ var virtualResolve func(name string) string
 
 func init() { virtualResolve = resolve }
 
+type kind struct {
+	isSocket, isOfUnix bool
+	isOfKernel         bool // a file of /proc or /sys
+}
+
 type descriptor struct {
-	number   uintptr // in the simulated Linux
-	isSocket bool
+	number uintptr // in the simulated Linux
+	kind
 	isUnused bool   // a socket that has neither listened nor connected
 	address  []byte // that such a socket is to be bound to
 	polled
@@ -74,7 +79,7 @@ func (h *Host) newSocket(c *systemCall) int {
 	if result >= 0 && c.integer(1)&syscall.SOCK_NONBLOCK == 0 {
 		notSimulated("opens a socket without package net")
 	}
-	return h.machine.open(result, descriptor{isSocket: true, isUnused: true})
+	return h.machine.open(result, descriptor{kind: kind{isSocket: true, isOfUnix: c.integer(0) == syscall.AF_UNIX}, isUnused: true})
 }
 
 // Package net tries out some sockets, but only in the first run of a process. That must not change who waits, or which
@@ -100,10 +105,10 @@ func (h *Host) prepareSocket(d *descriptor, c *systemCall) (isDone bool) {
 func (h *Host) carryOutForDescriptor(c *systemCall) int {
 	own, d := c.integer(0), h.descriptor(c.args[0])
 	c.args[0] = d.number
-	if !d.isSocket {
-		h.waitUnlessEntry(c.onlyReadsFile())
-	} else if h.prepareSocket(d, c) {
+	if d.isSocket && h.prepareSocket(d, c) {
 		return 0
+	} else if !d.isSocket && !d.isOfKernel {
+		h.waitUnlessEntry(c.onlyReadsFile())
 	}
 	if h.machine.descriptors[own] == nil { // closed meanwhile, so its number may have a new owner
 		return failure(syscall.EBADF)
@@ -113,7 +118,7 @@ func (h *Host) carryOutForDescriptor(c *systemCall) int {
 		delete(h.machine.descriptors, own)
 	case syscall.SYS_ACCEPT, syscall.SYS_ACCEPT4:
 		c.number, c.args[3] = syscall.SYS_ACCEPT4, syscall.SOCK_NONBLOCK
-		return h.machine.open(h.perform(c), descriptor{isSocket: true})
+		return h.machine.open(h.perform(c), descriptor{kind: d.kind})
 	case syscall.SYS_WRITE, syscall.SYS_PWRITE64, syscall.SYS_FTRUNCATE, syscall.SYS_WRITEV, syscall.SYS_PWRITEV:
 		if directory.hasWritten = directory.hasWritten || !d.isSocket; d.isSocket {
 			h.noteDeed()
@@ -126,35 +131,26 @@ func (h *Host) carryOutForDescriptor(c *systemCall) int {
 	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC, sysSyncfs:
 		directory.hasSynced = true
 	case syscall.SYS_DUP:
-		return h.machine.open(h.perform(c), descriptor{isSocket: d.isSocket})
+		return h.machine.open(h.perform(c), descriptor{kind: d.kind})
 	case syscall.SYS_FCNTL:
 		if c.integer(1) == syscall.F_DUPFD || c.integer(1) == syscall.F_DUPFD_CLOEXEC {
-			return h.machine.open(h.perform(c), descriptor{isSocket: d.isSocket})
+			return h.machine.open(h.perform(c), descriptor{kind: d.kind})
 		} else if c.integer(1) == syscall.F_SETFL && d.isSocket { // it never blocks
 			return 0
 		}
-		return h.performOrGuess(c, 0)
-	case syscall.SYS_IOCTL:
-		return h.performOrGuess(c, failure(syscall.ENOTTY))
-	case syscall.SYS_FALLOCATE:
-		return h.performOrGuess(c, failure(syscall.EOPNOTSUPP))
+	case syscall.SYS_SENDTO:
+		h.noteDeed()
+	case syscall.SYS_SENDMSG, sysSendmmsg:
+		if d.isOfUnix { // it could pass descriptors, which have other numbers here
+			return c.isNotSimulated()
+		}
+		h.noteDeed()
 	default:
-		if !isForDescriptor[c.number] {
+		if h.useOf(c) != isOnOneDescriptor {
 			return c.isNotSimulated()
 		}
 	}
 	return h.perform(c)
-}
-
-// The other calls whose first argument is a descriptor, and that name no second one.
-var isForDescriptor = map[uintptr]bool{
-	syscall.SYS_READ: true, syscall.SYS_READV: true, syscall.SYS_PREAD64: true, syscall.SYS_PREADV: true,
-	syscall.SYS_LSEEK: true, syscall.SYS_FSTAT: true, syscall.SYS_FSTATFS: true, syscall.SYS_GETDENTS64: true,
-	syscall.SYS_FCHMOD: true, syscall.SYS_FCHOWN: true, syscall.SYS_FCHDIR: true, syscall.SYS_FLOCK: true,
-	syscall.SYS_FADVISE64: true, syscall.SYS_READAHEAD: true, syscall.SYS_SYNC_FILE_RANGE: true,
-	syscall.SYS_BIND: true, syscall.SYS_LISTEN: true, syscall.SYS_CONNECT: true, syscall.SYS_SHUTDOWN: true,
-	syscall.SYS_GETSOCKNAME: true, syscall.SYS_GETPEERNAME: true, syscall.SYS_SETSOCKOPT: true,
-	syscall.SYS_GETSOCKOPT: true, syscall.SYS_RECVFROM: true, syscall.SYS_SENDTO: true,
 }
 
 func (c *systemCall) onlyReadsFile() bool {
@@ -163,13 +159,4 @@ func (c *systemCall) onlyReadsFile() bool {
 		return true
 	}
 	return c.number == syscall.SYS_FCNTL && c.integer(1) <= syscall.F_SETFL
-}
-
-func (h *Host) performOrGuess(c *systemCall, guess int) int {
-	result := h.try(c)
-	if result != callIsUnknown {
-		return result
-	}
-	c.doubt()
-	return guess
 }

@@ -12,12 +12,12 @@ import (
 
 const atWorkingFolder = -100 // AT_FDCWD
 
-// A server may read these, for time zones, certificates and settings of the network.
+// A server may read these, for time zones and certificates.
 func isOfMachine(path string) bool {
 	if strings.HasPrefix(path, "/dev/shm/") || path == "/dev/random" || path == "/dev/urandom" {
 		return false
 	}
-	for _, folder := range [...]string{"/etc/", "/usr/", "/proc/", "/sys/", "/dev/", runtime.GOROOT() + "/lib/"} {
+	for _, folder := range [...]string{"/etc/", "/usr/", "/dev/", runtime.GOROOT() + "/lib/"} {
 		if strings.HasPrefix(path, folder) {
 			return true
 		}
@@ -29,7 +29,7 @@ func isOfMachine(path string) bool {
 func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 	var folders []int // the arguments that are descriptors of folders. A path follows each
 	switch c.number {
-	case syscall.SYS_GETCWD, syscall.SYS_UMASK:
+	case syscall.SYS_GETCWD:
 		return h.perform(c), true
 	case syscall.SYS_SYNC:
 		h.wait()
@@ -41,9 +41,6 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 		folders = []int{0}
 	case syscall.SYS_RENAMEAT, sysRenameat2, syscall.SYS_LINKAT:
 		folders = []int{0, 2}
-	case syscall.SYS_GETXATTR, syscall.SYS_LGETXATTR, syscall.SYS_FGETXATTR, syscall.SYS_LISTXATTR,
-		syscall.SYS_LLISTXATTR, syscall.SYS_FLISTXATTR:
-		return failure(syscall.ENOTSUP), true // the disk has no extended attributes
 	case syscall.SYS_SYMLINKAT:
 		folders = []int{1}
 	default:
@@ -57,7 +54,17 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 	if h.isForRealFile(c, path) {
 		return isReal, true
 	}
-	h.waitUnlessEntry(c.onlyReadsPath())
+	// Go reads some files of the kernel only in the first run of a process, so they need no turn.
+	isOfKernel := c.onlyReadsPath() && (strings.HasPrefix(path+"/", "/proc/") || strings.HasPrefix(path+"/", "/sys/") ||
+		pathAt == 1 && isSimulated(c.args[0]) && h.descriptor(c.args[0]).isOfKernel) && !leavesKernel(path)
+	if !isOfKernel {
+		h.waitUnlessEntry(c.onlyReadsPath())
+	}
+	// Each start has a new id, which the simulated Linux does not know.
+	if own := "/proc/" + strconv.Itoa(h.machine.pid); strings.HasPrefix(path+"/", own+"/") {
+		name := []byte("/proc/self" + path[len(own):] + "\x00")
+		h.machine.ownPath, c.args[pathAt] = name, uintptr(pointer(name))
+	}
 	for _, i := range folders {
 		if isSimulated(c.args[i]) {
 			c.args[i] = h.descriptor(c.args[i]).number
@@ -76,7 +83,12 @@ func (h *Host) carryOutForPath(c *systemCall) (int, bool) {
 		return result, true
 	}
 	directory.hasSynced = directory.hasSynced || c.integer(2)&syscall.O_DSYNC != 0 // a part of O_SYNC
-	return h.machine.open(result, descriptor{}), true
+	return h.machine.open(result, descriptor{kind: kind{isOfKernel: isOfKernel}}), true
+}
+
+// True if the path may follow a link of /proc to an ordinary file.
+func leavesKernel(path string) bool {
+	return strings.Contains(path, "/root") || strings.Contains(path, "/cwd") || strings.Contains(path, "/fd/")
 }
 
 // See overlay/added/syscall/virtual_library.go.in.
@@ -109,13 +121,8 @@ func (h *Host) isForRealFile(c *systemCall, path string) bool {
 	if !isOfMachine(path) && !isInRealFolder {
 		return false
 	}
-	reads := c.onlyReadsPath() || c.number == syscall.SYS_OPENAT && path == "/dev/null"
-	leaves := strings.HasPrefix(path, "/proc/") && (strings.Contains(path, "root/") || strings.Contains(path, "cwd/"))
-	if !reads || leaves {
+	if !c.onlyReadsPath() && (c.number != syscall.SYS_OPENAT || path != "/dev/null") {
 		notSimulated("uses " + path + " of the real machine")
-	}
-	if strings.HasPrefix(path, "/proc/"+strconv.Itoa(h.machine.pid)) {
-		c.doubt()
 	}
 	return true
 }

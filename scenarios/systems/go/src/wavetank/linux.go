@@ -45,8 +45,25 @@ func (h *Host) attempt(c *systemCall, token uint64) int {
 	return int(C.call_linux(h.quick(), &asked, C.uintptr_t(c.low), C.uintptr_t(c.high), top))
 }
 
-// Returns when the call has ended. The result may be callIsUnknown.
-func (h *Host) try(c *systemCall) int {
+// The values of UseOfCall (sim/hosting/linux/sim_linux.h).
+const isOnOneDescriptor, isOnNoFile = 1, 2
+
+var usesOfCalls = map[uintptr]int{}
+
+// Looks the call up in the table of the simulated Linux.
+func (h *Host) useOf(c *systemCall) int {
+	const askForUse = -14
+	use, isKnown := usesOfCalls[c.number]
+	if !isKnown {
+		asked = C.wt_system_call{number: askForUse, arguments: [6]C.int64_t{C.int64_t(c.number)}}
+		use = int(C.call_linux(h.quick(), &asked, 0, 0, nil))
+		usesOfCalls[c.number] = use
+	}
+	return use
+}
+
+// Returns when the call has ended. One that is not simulated ends the run.
+func (h *Host) perform(c *systemCall) int {
 	token := h.token + 1
 	result := h.attempt(c, token)
 	if result == callWaits {
@@ -65,20 +82,18 @@ func (h *Host) try(c *systemCall) int {
 	if result == failure(syscall.EIO) || result == failure(syscall.ENOSPC) {
 		h.machine.hasDiskError = true
 	}
-	return result
-}
-
-// Like try, but an unknown call ends the run.
-func (h *Host) perform(c *systemCall) int { return c.known(h.try(c)) }
-
-func (c *systemCall) known(result int) int {
-	if result != callIsUnknown {
+	if result >= 0 {
 		return result
 	}
-	if deed := C.GoString(asked.deed); deed != "" {
+	switch deed := C.GoString(asked.deed); {
+	case result == callIsUnknown && deed == "":
+		c.isNotSimulated()
+	case result == callIsUnknown:
 		notSimulated(deed)
+	case deed != "":
+		doubtCall("asks for " + deed + ", which is not simulated, and gets an error")
 	}
-	return c.isNotSimulated()
+	return result
 }
 
 // Entry and Describe have no turn, but they may read.

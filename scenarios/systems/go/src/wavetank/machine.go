@@ -57,8 +57,9 @@ type machine struct {
 	hasMapped   bool // a file
 	copies      map[interface{}]interface{}
 	pid         int
-	start       int  // its number among all starts in this process
-	polls       bool // one of its loops was made to sleep
+	ownPath     []byte // that the latest call has in place of one with `pid`
+	start       int    // its number among all starts in this process
+	polls       bool   // one of its loops was made to sleep
 
 	steps   time.Duration // of its wall clock, in sum
 	wallDue int64         // when the kit asks for them again
@@ -137,7 +138,7 @@ const isReal = -1 << 20
 // Package syscall has no names for these.
 const (
 	sysSyncfs        = 306
-	sysGetcpu        = 309
+	sysSendmmsg      = 307
 	sysRenameat2     = 316
 	sysCopyFileRange = 326
 	sysStatx         = 332

@@ -2,7 +2,6 @@
 package wavetank
 
 import (
-	"strconv"
 	"syscall"
 	"time"
 )
@@ -13,11 +12,8 @@ const highestRealPid = 1 << 22
 // The second result is false for any other call.
 func (h *Host) carryOutForProcess(c *systemCall) (int, bool) {
 	switch c.number {
-	case syscall.SYS_GETUID, syscall.SYS_GETEUID, syscall.SYS_GETRESUID, syscall.SYS_GETGID, syscall.SYS_GETEGID,
-		syscall.SYS_GETRESGID, syscall.SYS_GETGROUPS, syscall.SYS_CAPGET, syscall.SYS_GETRUSAGE, syscall.SYS_GETRLIMIT,
-		syscall.SYS_GETPRIORITY, syscall.SYS_TIMES,
-		syscall.SYS_SYSINFO, syscall.SYS_CLOCK_GETRES, sysGetcpu, syscall.SYS_SCHED_YIELD, syscall.SYS_EXIT_GROUP,
-		syscall.SYS_MADVISE, syscall.SYS_MINCORE, syscall.SYS_PIPE, syscall.SYS_PIPE2, syscall.SYS_EVENTFD2, syscall.SYS_INOTIFY_INIT1:
+	case syscall.SYS_SCHED_YIELD, syscall.SYS_EXIT_GROUP, syscall.SYS_MADVISE, syscall.SYS_MINCORE, syscall.SYS_PIPE,
+		syscall.SYS_PIPE2, syscall.SYS_EVENTFD2:
 		return isReal, true
 	case syscall.SYS_MMAP:
 		if c.args[3]&syscall.MAP_ANON == 0 && (c.args[2]&syscall.PROT_WRITE != 0 && c.args[3]&syscall.MAP_SHARED != 0 ||
@@ -25,17 +21,6 @@ func (h *Host) carryOutForProcess(c *systemCall) (int, bool) {
 			c.isNotSimulated()
 		}
 		return isReal, true
-	case syscall.SYS_GETPGID, syscall.SYS_GETSID, syscall.SYS_SCHED_GETAFFINITY, syscall.SYS_PRLIMIT64:
-		if c.number == syscall.SYS_PRLIMIT64 && c.args[2] != 0 { // like setrlimit
-			return 0, true
-		}
-		if c.args[0] != 0 { // the id of a process
-			c.doubt()
-		}
-		return isReal, true
-	case syscall.SYS_SETRLIMIT, syscall.SYS_SETPRIORITY, syscall.SYS_SCHED_SETAFFINITY, syscall.SYS_SETSID,
-		syscall.SYS_SETPGID, syscall.SYS_MLOCK, syscall.SYS_MUNLOCK, syscall.SYS_MLOCKALL, syscall.SYS_MUNLOCKALL:
-		// A simulated server has no limits, no competitors and no terminal.
 	case syscall.SYS_GETPID:
 		return h.machine.pid, true
 	case syscall.SYS_KILL: // signal 0 only asks whether a process exists
@@ -48,13 +33,13 @@ func (h *Host) carryOutForProcess(c *systemCall) (int, bool) {
 		return c.refuse(syscall.ENOSYS), true
 	case syscall.SYS_EXECVE:
 		notSimulated("starts a program")
-	case syscall.SYS_UNAME:
-		answerWithoutServer(c.number, c.args, c.low, c.high)
-		copy((*[6][65]byte)(c.pointer(0))[1][:], "server"+strconv.Itoa(h.ID)+"\x00")
 	case syscall.SYS_NANOSLEEP:
 		time.Sleep(time.Duration((*syscall.Timespec)(c.pointer(0)).Nano()))
 	default:
-		return 0, false
+		if h.useOf(c) != isOnNoFile {
+			return 0, false
+		}
+		return h.perform(c), true
 	}
 	return 0, true
 }
