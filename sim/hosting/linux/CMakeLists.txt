@@ -1,7 +1,8 @@
 wavetank_layer(NAME sim/hosting/linux
-    SOURCES any_socket.cc datagram_socket.cc epoll.cc event_files.cc file_locks.cc file_system.cc mappings.cc
-            name_server.cc netlink_socket.cc open_file.cc regular_file.cc sim_linux.cc socket.cc tcp.cc
-            tcp_segment.cc udp.cc unix_datagram_socket.cc unix_socket.cc unsynced_names.cc
+    SOURCES any_socket.cc epoll.cc event_files.cc file_locks.cc file_system.cc mappings.cc open_file.cc
+            regular_file.cc sim_linux.cc socket.cc tcp.cc tcp_segment.cc unix_socket.cc unsynced_names.cc
+            datagrams/datagram_socket.cc datagrams/name_server.cc datagrams/netlink_socket.cc datagrams/udp.cc
+            datagrams/unix_datagram_socket.cc
             calls/clock_calls.cc calls/descriptor_calls.cc calls/kernel_aio.cc calls/machine_files.cc
             calls/path_calls.cc calls/path_walk.cc calls/process_queries.cc calls/socket_calls.cc
             calls/waiting_calls.cc

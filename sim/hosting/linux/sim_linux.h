@@ -18,13 +18,13 @@
 #include <set>
 #include <vector>
 
+#include "sim/hosting/linux/datagrams/udp.h"
 #include "sim/hosting/linux/event_files.h"
 #include "sim/hosting/linux/file_locks.h"
 #include "sim/hosting/linux/file_system.h"
 #include "sim/hosting/linux/mappings.h"
 #include "sim/hosting/linux/system_call.h"
 #include "sim/hosting/linux/tcp.h"
-#include "sim/hosting/linux/udp.h"
 #include "sim/hosting/linux/unix_socket.h"
 
 namespace wavetank {

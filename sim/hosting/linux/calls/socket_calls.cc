@@ -6,10 +6,10 @@
 #include <sys/syscall.h>
 #include <sys/un.h>
 
-#include "sim/hosting/linux/netlink_socket.h"
+#include "sim/hosting/linux/datagrams/netlink_socket.h"
+#include "sim/hosting/linux/datagrams/unix_datagram_socket.h"
 #include "sim/hosting/linux/sim_linux.h"
 #include "sim/hosting/linux/socket.h"
-#include "sim/hosting/linux/unix_datagram_socket.h"
 
 namespace wavetank {
 namespace {

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "sim/hosting/linux/datagram_socket.h"
+#include "sim/hosting/linux/datagrams/datagram_socket.h"
 #include "sim/hosting/linux/tcp.h"
 
 namespace wavetank {

@@ -1,4 +1,4 @@
-#include "sim/hosting/linux/netlink_socket.h"
+#include "sim/hosting/linux/datagrams/netlink_socket.h"
 
 #include <fmt/format.h>
 #include <linux/rtnetlink.h>

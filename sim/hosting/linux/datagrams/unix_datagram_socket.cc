@@ -1,4 +1,4 @@
-#include "sim/hosting/linux/unix_datagram_socket.h"
+#include "sim/hosting/linux/datagrams/unix_datagram_socket.h"
 
 namespace wavetank {
 

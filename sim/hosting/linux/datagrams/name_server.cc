@@ -1,4 +1,4 @@
-#include "sim/hosting/linux/name_server.h"
+#include "sim/hosting/linux/datagrams/name_server.h"
 
 #include <fmt/format.h>
 #include <netinet/in.h>

@@ -2,7 +2,7 @@
 // comes at once.
 #pragma once
 
-#include "sim/hosting/linux/datagram_socket.h"
+#include "sim/hosting/linux/datagrams/datagram_socket.h"
 
 namespace wavetank {
 

@@ -1,4 +1,4 @@
-#include "sim/hosting/linux/datagram_socket.h"
+#include "sim/hosting/linux/datagrams/datagram_socket.h"
 
 #include <sys/syscall.h>
 

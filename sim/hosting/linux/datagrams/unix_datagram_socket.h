@@ -1,7 +1,7 @@
 // A Unix socket for datagrams (unix(7)). It loses none: a sender waits while the receiver is full.
 #pragma once
 
-#include "sim/hosting/linux/datagram_socket.h"
+#include "sim/hosting/linux/datagrams/datagram_socket.h"
 #include "sim/hosting/linux/unix_socket.h"
 
 namespace wavetank {

@@ -1,11 +1,11 @@
-#include "sim/hosting/linux/udp.h"
+#include "sim/hosting/linux/datagrams/udp.h"
 
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <sys/syscall.h>
 
 #include "core/base/check.h"
-#include "sim/hosting/linux/name_server.h"
+#include "sim/hosting/linux/datagrams/name_server.h"
 
 namespace wavetank {
 namespace {
