@@ -68,11 +68,11 @@ OptionRule rule_of_ipv4(int name) {
 OptionRule rule_of_ipv6(int name) {
     switch (name) {
         case IPV6_V6ONLY: case IPV6_TCLASS: case IPV6_MULTICAST_IF: case IPV6_RECVPKTINFO:
-        case IPV6_RECVERR: case IPV6_MTU_DISCOVER: case IPV6_DONTFRAG:
+        case IPV6_RECVERR: case IPV6_MTU_DISCOVER: case IPV6_DONTFRAG: case IPV6_RECVTCLASS:
+        case IPV6_RECVHOPLIMIT:
             return {OptionRule::Free};
         case IPV6_MULTICAST_HOPS: case IPV6_MULTICAST_LOOP: case IPV6_MULTICAST_ALL: return {OptionRule::Free, 1};
         case IPV6_UNICAST_HOPS: return {OptionRule::Free, 64};
-        case IPV6_RECVTCLASS: case IPV6_RECVHOPLIMIT: return {OptionRule::Fixed};
         default: return {OptionRule::Unknown};
     }
 }

@@ -76,6 +76,7 @@ constexpr void generalize(Call& call) {
         case SYS_lstat: return as(SYS_newfstatat, {AT_FDCWD, a, b, AT_SYMLINK_NOFOLLOW});
         case SYS_access: return as(SYS_faccessat2, {AT_FDCWD, a, b});
         case SYS_mkdir: return as(SYS_mkdirat, {AT_FDCWD, a, b});
+        case SYS_mknod: return as(SYS_mknodat, {AT_FDCWD, a, b, c});
         case SYS_rmdir: return as(SYS_unlinkat, {AT_FDCWD, a, AT_REMOVEDIR});
         case SYS_unlink: return as(SYS_unlinkat, {AT_FDCWD, a});
         case SYS_rename: return as(SYS_renameat2, {AT_FDCWD, a, AT_FDCWD, b});
@@ -189,7 +190,7 @@ constexpr CallShape of_descriptor_call(long number, int command) {
 constexpr CallShape of_machine_call(long number) {
     switch (number) {
         case SYS_openat: case SYS_faccessat2: case SYS_mkdirat: case SYS_unlinkat: case SYS_fchmodat:
-        case SYS_fchownat:
+        case SYS_fchownat: case SYS_mknodat:
             return of(Group::Path, kFolder, kPath);
         case SYS_newfstatat: return of(Group::Path, kFolder, kPath, out(144));
         case SYS_statx: return of(Group::Path, kFolder, kPath, kNumber, kNumber, out(256));

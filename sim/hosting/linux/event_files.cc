@@ -4,6 +4,7 @@
 #include <sys/eventfd.h>
 #include <sys/syscall.h>
 
+#include <bit>
 #include <climits>
 #include <cstring>
 #include <utility>
@@ -16,17 +17,31 @@ long give_count(std::span<char> to, uint64_t count) {
     return sizeof count;
 }
 
+void notify_all(const std::vector<PipeEnd*>& ends, uint32_t events) {
+    for (PipeEnd* end : ends) end->notify(events);
+}
+
 }  // namespace
 
-PipeEnd::PipeEnd(LinuxHost& host, int open_flags, PipeEnd* peer)
-    : OpenFile(host, open_flags), peer_(peer) {
-    if (peer != nullptr) peer->peer_ = this;
+PipeEnd::PipeEnd(LinuxHost& host, int open_flags, std::shared_ptr<Pipe> pipe)
+    : OpenFile(host, open_flags), pipe_(std::move(pipe)), has_met_peer_(!pipe_->has_name) {
+    const auto meet = [this](const std::vector<PipeEnd*>& peers) {
+        for (PipeEnd* peer : peers) {
+            if (!std::exchange(peer->has_met_peer_, true)) peer->notify(0);
+            has_met_peer_ = true;
+        }
+    };
+    if (reads()) pipe_->readers.push_back(this);
+    if (writes()) pipe_->writers.push_back(this);
+    if (reads()) meet(pipe_->writers);
+    if (writes()) meet(pipe_->readers);
 }
 
 PipeEnd::~PipeEnd() {
-    if (peer_ == nullptr) return;
-    peer_->peer_ = nullptr;
-    peer_->notify();
+    std::erase(pipe_->readers, this);
+    std::erase(pipe_->writers, this);
+    if (pipe_->writers.empty()) notify_all(pipe_->readers, UINT32_MAX);
+    if (pipe_->readers.empty()) notify_all(pipe_->writers, UINT32_MAX);
 }
 
 struct stat PipeEnd::status() const {
@@ -35,37 +50,44 @@ struct stat PipeEnd::status() const {
     return status;
 }
 
-long PipeEnd::unread() const {
-    return writes() && peer_ != nullptr ? peer_->unread() : received_.size();
+long PipeEnd::room() const {
+    return writes() && !pipe_->readers.empty() ? pipe_->capacity - unread() : 0;
 }
 
-long PipeEnd::room() const {
-    return writes() && peer_ != nullptr ? kPipeBytes - unread() : 0;
+long PipeEnd::resize(uint32_t bytes) {
+    constexpr uint32_t kBytesMax = 1 << 20;  // /proc/sys/fs/pipe-max-size
+    if (bytes > kBytesMax) return -EPERM;
+    const int64_t capacity = std::bit_ceil(std::max<uint32_t>(bytes, PIPE_BUF));
+    if (capacity < unread()) return -EBUSY;
+    pipe_->capacity = capacity;
+    notify_all(pipe_->writers, EPOLLOUT);
+    return capacity;
 }
 
 long PipeEnd::read(std::span<char> to, Transfer how) {
-    if (received_.size() == 0) return peer_ == nullptr ? 0 : -EAGAIN;
-    const bool was_full = received_.size() > kPipeBytes - PIPE_BUF;
-    const long count = received_.take(to, how.peeks);
-    if (was_full && peer_ != nullptr) peer_->notify(EPOLLOUT);
+    if (unread() == 0) return pipe_->writers.empty() ? 0 : -EAGAIN;
+    const bool was_full = unread() > pipe_->capacity - PIPE_BUF;
+    const long count = pipe_->bytes.take(to, how.peeks);
+    if (was_full) notify_all(pipe_->writers, EPOLLOUT);
     return count;
 }
 
 long PipeEnd::write(std::string_view bytes, Transfer) {
-    if (peer_ == nullptr) return -EPIPE;
+    if (pipe_->readers.empty()) return -EPIPE;
     if (room() < std::min<long>(std::ssize(bytes), PIPE_BUF)) return -EAGAIN;
     bytes = bytes.substr(0, static_cast<std::size_t>(room()));
-    peer_->received_.push(bytes);
-    peer_->notify(EPOLLIN);
+    pipe_->bytes.push(bytes);
+    notify_all(pipe_->readers, EPOLLIN);
     return std::ssize(bytes);
 }
 
 uint32_t PipeEnd::events() const {
-    const auto only_if = [](bool holds, uint32_t events) { return holds ? events : 0; };
-    const bool is_alone = peer_ == nullptr;
-    return writes()
-               ? only_if(is_alone || room() >= PIPE_BUF, EPOLLOUT) | only_if(is_alone, EPOLLERR)
-               : only_if(received_.size() > 0, EPOLLIN) | only_if(is_alone, EPOLLHUP);
+    uint32_t events = 0;
+    if (reads() && unread() > 0) events |= EPOLLIN;
+    if (reads() && pipe_->writers.empty() && has_met_peer_) events |= EPOLLHUP;
+    if (writes() && pipe_->readers.empty()) events |= EPOLLOUT | EPOLLERR;
+    if (room() >= PIPE_BUF) events |= EPOLLOUT;
+    return events;
 }
 
 EventCounter::EventCounter(LinuxHost& host, uint64_t count, int options)

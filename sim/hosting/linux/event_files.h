@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <sys/timerfd.h>
 
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -11,27 +12,40 @@
 
 namespace wavetank {
 
-inline constexpr int64_t kPipeBytes = 64 << 10;
+class PipeEnd;
 
-// One end of a pipe.
+// It exists while it has an end, so a FIFO loses its bytes when all have closed it.
+struct Pipe {
+    bool has_name = false;        // a FIFO, whose first ends wait for each other
+    int64_t capacity = 64 << 10;  // a power of two, and not less than the size of `bytes`
+    ByteQueue bytes = {};
+    std::vector<PipeEnd*> readers = {};  // an end with O_RDWR is in both
+    std::vector<PipeEnd*> writers = {};
+};
+
 class PipeEnd final : public OpenFile {
  public:
-    // `peer` is the other end, if that exists already.
-    PipeEnd(LinuxHost& host, int open_flags, PipeEnd* peer);
+    PipeEnd(LinuxHost& host, int open_flags, std::shared_ptr<Pipe> pipe);
     ~PipeEnd() override;
 
     long read(std::span<char> to, Transfer how) override;
     long write(std::string_view bytes, Transfer) override;
     uint32_t events() const override;
-    long unread() const override;
+    long unread() const override { return pipe_->bytes.size(); }
     long room() const override;
     struct stat status() const override;
+    const std::shared_ptr<Pipe>& pipe() const { return pipe_; }
+    // True if the other side has been open since this end exists. The end notifies when it is.
+    bool has_met_peer() const { return has_met_peer_; }
+    // F_SETPIPE_SZ
+    long resize(uint32_t bytes);
 
  private:
-    bool writes() const { return (flags & O_ACCMODE) == O_WRONLY; }
+    bool reads() const { return (flags & O_ACCMODE) != O_WRONLY; }
+    bool writes() const { return (flags & O_ACCMODE) != O_RDONLY; }
 
-    PipeEnd* peer_;
-    ByteQueue received_;
+    const std::shared_ptr<Pipe> pipe_;
+    bool has_met_peer_ = false;
 };
 
 // eventfd(2).

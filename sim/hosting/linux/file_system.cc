@@ -166,6 +166,7 @@ void FileSystem::provide_usual_folders() {
                                        {"stderr", Device::Errors}}) {
         provide(devices, name, S_IFCHR | 0666, true).device = device;
     }
+    for (const char* name : {"tty", "ptmx"}) provide(devices, name, S_IFCHR | 0666, true);
     for (const std::string& path : options_.real_paths) provide_folders_above(path);
 }
 

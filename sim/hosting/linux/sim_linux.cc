@@ -242,9 +242,26 @@ long SimLinux::open_pipe(SystemCall& call) {
     if ((call.integer(1) & ~(O_NONBLOCK | O_CLOEXEC)) != 0)
         return call.refuse("a pipe for packets", EINVAL);
     const int options = call.integer(1) & O_NONBLOCK;
-    const auto first = std::make_shared<PipeEnd>(host_, O_RDONLY | options, nullptr);
-    return add_pair({first, std::make_shared<PipeEnd>(host_, O_WRONLY | options, first.get())},
+    const auto pipe = std::make_shared<Pipe>();
+    return add_pair({std::make_shared<PipeEnd>(host_, O_RDONLY | options, pipe),
+                     std::make_shared<PipeEnd>(host_, O_WRONLY | options, pipe)},
                     call.integer(1), call.pointer<int>(0));
+}
+
+// fifo(7). An end that waits for the other side counts as open.
+long SimLinux::open_fifo(SystemCall& call, Inode& inode) {
+    const int flags = call.integer(2) & (O_ACCMODE | O_NONBLOCK);
+    std::shared_ptr<Pipe> pipe = inode.pipe.lock();
+    if (pipe == nullptr) inode.pipe = pipe = std::make_shared<Pipe>(true);
+    if (flags == (O_WRONLY | O_NONBLOCK) && pipe->readers.empty()) return -ENXIO;
+    return end_open_of_fifo(call, std::make_shared<PipeEnd>(host_, flags, pipe));
+}
+
+long SimLinux::end_open_of_fifo(SystemCall& call, const FileRef& end) {
+    if (static_cast<PipeEnd&>(*end).has_met_peer() || (end->flags & O_NONBLOCK) != 0)
+        return add(end, call.integer(2));
+    files_of_waiting_[&call] = end;
+    return call.wait_for(end.get());
 }
 
 }  // namespace wavetank

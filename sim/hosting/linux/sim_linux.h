@@ -85,6 +85,8 @@ class SimLinux {
     long open_without_path(SystemCall& call);
     long add_pair(const std::array<FileRef, 2>& ends, int open_flags, int* descriptors);
     long open_pipe(SystemCall& call);
+    long open_fifo(SystemCall& call, Inode& inode);
+    long end_open_of_fifo(SystemCall& call, const FileRef& end);
 
     // The following files are in calls/.
     //

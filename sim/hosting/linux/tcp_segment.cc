@@ -56,6 +56,9 @@ std::string words_of_data(std::string_view data, std::string described) {
 std::string UdpMessage::bytes() const {
     std::string message(1, kUdpMessage);
     for (const int64_t number : {flags, from.packed(), to.packed()}) append_varint(message, number);
+    if (to.ip == TcpAddress::kLoopbackOfIpv6) {
+        for (const int64_t number : {hop_limit, traffic_class}) append_varint(message, number);
+    }
     return message.append(data);
 }
 
@@ -64,7 +67,10 @@ UdpMessage UdpMessage::of(std::string_view message) {
     const int64_t flags = take_varint(message);
     const TcpAddress from = TcpAddress::of(take_varint(message));
     const TcpAddress to = TcpAddress::of(take_varint(message));
-    return {from, to, flags, message};
+    if (to.ip != TcpAddress::kLoopbackOfIpv6) return {from, to, flags, message};
+    const int64_t hop_limit = take_varint(message);
+    const int64_t traffic_class = take_varint(message);
+    return {from, to, flags, message, hop_limit, traffic_class};
 }
 
 void TcpSegment::append_to(std::string& message) const {

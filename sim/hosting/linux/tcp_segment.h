@@ -3,6 +3,7 @@
 // TCP: the byte kTcpMessage, and then segments. A segment is the numbers of its header, the size of
 // its data, and the data.
 // UDP: the byte kUdpMessage, the flags, the packed addresses of sender and receiver, and the data.
+// For IPv6, the hop limit and the traffic class come before the data.
 #pragma once
 
 #include <cstdint>
@@ -68,6 +69,8 @@ struct UdpMessage {
     TcpAddress to;
     int64_t flags = 0;
     std::string_view data = {};
+    int64_t hop_limit = 64;  // these two are from 0 to 255, and travel only to "::1"
+    int64_t traffic_class = 0;
 
     bool has(Flag flag) const { return (flags & flag) != 0; }
     std::string bytes() const;

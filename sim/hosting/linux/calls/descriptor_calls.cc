@@ -194,6 +194,7 @@ long SimLinux::copy_between(SystemCall& call, OpenFile& first) {
     auto* const write_at = sends ? nullptr : call.pointer<int64_t>(3);
     SystemCall seek{SYS_lseek, {0, 0, SEEK_CUR}};
     const int64_t at = read_at != nullptr ? *read_at : from->control(seek);
+    if (at < 0 || (write_at != nullptr && *write_at < 0)) return -EINVAL;
     const auto left = static_cast<std::size_t>(std::max<int64_t>(from->status().st_size - at, 0));
     std::string bytes(std::min({call.size(sends ? 3 : 4), left, kBytesMax}), '\0');
     if (const long count = bytes.empty() ? 0 : from->read(bytes, {.at = at}); count <= 0)
@@ -248,10 +249,13 @@ long SimLinux::control(SystemCall& call, OpenFile& file) {
             file.flags = (file.flags & ~kChangeable) | (call.integer(2) & kChangeable);
             return 0;
         case F_GETPIPE_SZ:
-        case F_SETPIPE_SZ:  // Linux may give more than it is asked for
-            if (!S_ISFIFO(file.status().st_mode)) return -EBADF;
-            if (call.integer(1) == F_GETPIPE_SZ || call.integer(2) <= kPipeBytes) return kPipeBytes;
-            return call.refuse("a pipe of more than 64 KiB", EPERM);
+        case F_SETPIPE_SZ: {
+            auto* end = dynamic_cast<PipeEnd*>(&file);
+            if (end == nullptr) return -EBADF;
+            return call.integer(1) == F_GETPIPE_SZ
+                       ? end->pipe()->capacity
+                       : end->resize(static_cast<uint32_t>(call.size(2)));
+        }
         case F_SET_RW_HINT:
             return 0;
         case F_GETLK:

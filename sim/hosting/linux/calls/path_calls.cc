@@ -97,6 +97,7 @@ long SimLinux::carry_out_path(SystemCall& call) {
             return open(call);
         case SYS_mkdirat:
         case SYS_symlinkat:
+        case SYS_mknodat:
             return make_name(call);
         case SYS_unlinkat:
             return remove(call);
@@ -139,15 +140,20 @@ long SimLinux::on_path(SystemCall& call, int folder, std::size_t path) {
     return on_inode(call, *place.inode, path + 1);
 }
 
-// Of a new folder or symbolic link.
+// Of a new folder or symbolic link, or of what mknod makes.
 long SimLinux::make_name(SystemCall& call) {
     const bool is_link = call.number == SYS_symlinkat;
     if (is_link && call.text(0).empty()) return -ENOENT;
     const Place place =
         find(call, call.integer(is_link ? 1 : 0), call.text(is_link ? 2 : 1), Follow::Never);
     if (place.error != 0) return place.error;
-    const mode_t mode =
-        is_link ? S_IFLNK | 0777 : S_IFDIR | (static_cast<mode_t>(call.size(2)) & 01777 & ~umask_);
+    const auto asked = static_cast<mode_t>(call.size(2));
+    mode_t mode = is_link ? S_IFLNK | 0777 : S_IFDIR | (asked & 01777 & ~umask_);
+    if (call.number == SYS_mknodat) {
+        mode = ((asked & S_IFMT) == 0 ? asked | S_IFREG : asked) & (S_IFMT | 07777) & ~umask_;
+        if (!S_ISREG(mode) && !S_ISFIFO(mode) && !S_ISSOCK(mode))
+            return call.refuse("the right to make a device", EPERM);
+    }
     const InodeRef inode = files_.make_inode(mode, place.entry.folder->is_in_memory);
     if (is_link) inode->target = call.text(0);
     return create(place, inode);
@@ -237,6 +243,7 @@ long SimLinux::open_nameless(SystemCall& call) {
 }
 
 long SimLinux::open(SystemCall& call) {
+    if (call.has_waited) return end_open_of_fifo(call, files_of_waiting_.at(&call));
     const bool only_names = (call.integer(2) & O_PATH) != 0;
     const int flags =
         call.integer(2) & (only_names ? O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC : ~0);
@@ -265,7 +272,9 @@ long SimLinux::open(SystemCall& call) {
     if (!only_names && inode.is_link()) return -ELOOP;
     if (changes && inode.source == Inode::Source::Kernel && (inode.mode & S_IWUSR) == 0)
         return call.refuse("the right to change " + absolute_path(inode), EACCES);
-    if (!only_names && S_ISFIFO(inode.mode)) return call.not_simulated("opens a pipe again");
+    if (!only_names && S_ISFIFO(inode.mode)) return open_fifo(call, inode);
+    if (!only_names && S_ISCHR(inode.mode) && inode.device == Device::None)  // it has no terminal
+        return inode.name == "ptmx" ? call.refuse("a pseudo-terminal", ENODEV) : -ENXIO;
     if (!only_names && (S_ISSOCK(inode.mode) || (inode.mode & S_IFMT) == 0)) return -ENXIO;
     if (inode.device != Device::None)
         return add(std::make_shared<DeviceFile>(host_, flags & kKeptFlags, inode.device), flags);

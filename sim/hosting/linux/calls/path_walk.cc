@@ -55,6 +55,7 @@ SimLinux::Place SimLinux::follow_link(SystemCall& call, const Place& link, Follo
     const InodeRef other = files_.make_inode(file->status().st_mode, true);
     if (const auto* device = dynamic_cast<const DeviceFile*>(file))
         other->device = device->device();
+    if (const auto* end = dynamic_cast<const PipeEnd*>(file)) other->pipe = end->pipe();
     return {link.entry, other};
 }
 

@@ -25,11 +25,19 @@ std::size_t give_datagram(const SystemCall& call, const DatagramSocket::Datagram
     if (call.number != SYS_recvmsg) return count;
     auto& message = *call.pointer<msghdr>(1);
     give_address(datagram.address, message.msg_name, &message.msg_namelen);
-    const bool has_room = datagram.ancillary.size() <= message.msg_controllen;
-    message.msg_controllen = datagram.ancillary.copy(static_cast<char*>(message.msg_control),
-                                                     has_room ? message.msg_controllen : 0);
-    message.msg_flags =
-        (count < datagram.bytes.size() ? MSG_TRUNC : 0) | (has_room ? 0 : MSG_CTRUNC);
+    message.msg_flags = count < datagram.bytes.size() ? MSG_TRUNC : 0;
+    std::string given;
+    const std::vector<Ancillary> items = Ancillary::all_in(datagram.ancillary).value();
+    for (Ancillary each : items) {  // Linux cuts the item that does not fit
+        const std::size_t room =
+            message.msg_controllen - std::min(given.size(), message.msg_controllen);
+        if (room < CMSG_LEN(each.value.size())) message.msg_flags |= MSG_CTRUNC;
+        if (room < CMSG_LEN(0)) break;
+        each.value = each.value.substr(0, room - CMSG_LEN(0));
+        given += each.bytes();
+    }
+    message.msg_controllen =
+        given.copy(static_cast<char*>(message.msg_control), message.msg_controllen);
     return count;
 }
 

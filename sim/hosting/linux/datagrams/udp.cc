@@ -33,7 +33,13 @@ long follow_ancillary(SystemCall& call, std::string_view bytes, UdpMessage& mess
             source = ntohl(value_in<in_pktinfo>(each.value).ipi_spec_dst.s_addr);
         } else if (each.is(IPPROTO_IPV6, IPV6_PKTINFO)) {
             source = ntohl(value_in<in6_pktinfo>(each.value).ipi6_addr.s6_addr32[3]);
-        } else if (!each.is(IPPROTO_IP, IP_TOS) && !each.is(IPPROTO_IPV6, IPV6_TCLASS)) {
+        } else if (each.is(IPPROTO_IPV6, IPV6_HOPLIMIT) || each.is(IPPROTO_IPV6, IPV6_TCLASS)) {
+            const int value = value_in<int>(each.value);  // -1: that of the socket
+            if (each.value.size() != sizeof value || value < -1 || value > UINT8_MAX)
+                return -EINVAL;
+            if (value >= 0)
+                (each.type == IPV6_TCLASS ? message.traffic_class : message.hop_limit) = value;
+        } else if (!each.is(IPPROTO_IP, IP_TOS)) {
             return call.refuse(
                 fmt::format("the ancillary data {} of level {}", each.type, each.level), EINVAL);
         }
@@ -194,6 +200,13 @@ void SimUdpSocket::take(const UdpMessage& message) {
         const in_pktinfo info{interface, {htonl(own)}, {htonl(to.ip)}};
         datagram.ancillary += Ancillary{IPPROTO_IP, IP_PKTINFO, bytes_of_value(info)}.bytes();
     }
+    for (const auto& [asks, type, value] :
+         {std::tuple(IPV6_RECVHOPLIMIT, IPV6_HOPLIMIT, message.hop_limit),
+          {IPV6_RECVTCLASS, IPV6_TCLASS, message.traffic_class}}) {
+        if (option(IPPROTO_IPV6, asks) != 0 && to.ip == TcpAddress::kLoopbackOfIpv6)
+            datagram.ancillary +=
+                Ancillary{IPPROTO_IPV6, type, bytes_of_value(static_cast<int>(value))}.bytes();
+    }
     enqueue(std::move(datagram));
 }
 
@@ -255,6 +268,9 @@ long SimUdpSocket::send(SystemCall& call, Datagram datagram) {
     if (message.to.port == 0) return -EINVAL;
     const bool is_of_ipv6 = message.to.ip == TcpAddress::kLoopbackOfIpv6;
     if (message.data.size() > (is_of_ipv6 ? kIpv6BytesMax : kIpv4BytesMax)) return -EMSGSIZE;
+    if (const int hops = option(IPPROTO_IPV6, IPV6_UNICAST_HOPS, -1); hops >= 0)
+        message.hop_limit = hops & UINT8_MAX;
+    message.traffic_class = std::max(option(IPPROTO_IPV6, IPV6_TCLASS), 0) & UINT8_MAX;
     if (const long error = follow_ancillary(call, datagram.ancillary, message)) return error;
     if (const long error = error_of_sending()) return error;
     if (is_connected() && message.to == peer_) message.flags = UdpMessage::WantsRefusal;

@@ -93,8 +93,23 @@ TEST_F(MachineTest, ARefusalNamesItsFeatureUnlessItIsUsual) {
     EXPECT_THAT(refusal(EOPNOTSUPP, SYS_fallocate, file, FALLOC_FL_COLLAPSE_RANGE, 0, 1),
                 HasSubstr("fallocate"));
     EXPECT_THAT(refusal(EPERM, SYS_fchownat, AT_FDCWD, "log", 0, 0, 0), HasSubstr("right"));
+    EXPECT_EQ(refusal(ENXIO, SYS_openat, AT_FDCWD, "/dev/tty", O_WRONLY | O_CREAT), "");
+    EXPECT_THAT(refusal(ENODEV, SYS_openat, AT_FDCWD, "/dev/ptmx", O_RDWR), HasSubstr("terminal"));
+    const int64_t negative = -1;
+    EXPECT_EQ(refusal(EINVAL, SYS_sendfile, socket, file, &negative, 1), "");
     EXPECT_THAT(refusal(ENOSYS, SYS_inotify_init1, 0), HasSubstr("inotify"));
     EXPECT_THAT(refusal(EINVAL, SYS_prctl, 22, 0), HasSubstr("prctl"));
+}
+
+TEST_F(MachineTest, TheFirstEndOfAFifoWaitsForTheOtherSide) {
+    host(SYS_mknodat, AT_FDCWD, "fifo", S_IFIFO | 0600, 0);
+    SystemCall reader{SYS_openat, {AT_FDCWD, as_argument("fifo"), O_RDONLY}};
+    ASSERT_EQ(host.calls->call(reader), kCallWaits);
+    const long writer = open("fifo", O_WRONLY);
+    EXPECT_THAT(host.woken, testing::Contains(reader.awaited));
+    host(SYS_write, writer, "x", 1);
+    host(SYS_close, writer);
+    EXPECT_EQ(rest_of(host.calls->call(reader)), "x");
 }
 
 TEST_F(MachineTest, WhatIsSetIsReadBack) {

@@ -319,6 +319,21 @@ std::string step_of_pipes(Side& side, Dice& dice) {
     return fmt::format("pair {} in slot {}: {}", kind, slot, side.keep(slot, ends[0]));
 }
 
+std::string step_of_fifos(Side& side, Dice& dice) {
+    const std::size_t slot = dice(3);
+    const char* name = dice.of({"f", "f", "g"});
+    const uint64_t kind = dice(6);
+    const int flags = dice.of({O_RDONLY, O_WRONLY, O_RDWR}) | O_NONBLOCK;
+    if (kind == 0)
+        return fmt::format("mknod {}: {}", name,
+                           side(SYS_mknodat, side.folder, name, S_IFIFO | 0600, 0));
+    if (kind == 1)
+        return fmt::format("size: {}", side(SYS_fcntl, side.slots[slot], F_SETPIPE_SZ,
+                                            dice.of({20'000, 65'536, 100'000})));
+    return fmt::format("open {} {:o} in slot {}: {}", name, flags, slot,
+                       side.keep(slot, side(SYS_openat, side.folder, name, flags)));
+}
+
 std::string step_of_tcp(Side& side, Dice& dice) {
     const std::size_t slot = dice(kSlots);
     const int it = side.slots[slot];
@@ -393,7 +408,8 @@ std::string step_of_messages(Side& side, Dice& dice, int it, bool sends) {
     std::array<std::array<uint64_t, 4>, 2> items{};
     for (std::size_t i = 0; i < 2; ++i) {
         parts[i] = {bytes[i].data(), bytes[i].size()};
-        messages[i].msg_hdr = {nullptr, 0, &parts[i], 1, &items[i], sends ? 0 : sizeof items[i], 0};
+        messages[i].msg_hdr = {
+            nullptr, 0, &parts[i], 1, &items[i], sends ? 0 : dice.of({8U, 20U, 32U}), 0};
     }
     // On a real machine, the second message may leave before the refusal of the first one arrives.
     const long result =
@@ -631,6 +647,10 @@ TEST(RealLinux, AgreesOnFilesAndFolders) {
 
 TEST(RealLinux, AgreesOnPipesCountersAndEpoll) {
     compare(kOfPipes, 18);
+}
+
+TEST(RealLinux, AgreesOnFifos) {
+    compare({step_of_fifos, step_of_transfers, step_of_waiting}, 12, 30);
 }
 
 TEST(RealLinux, AgreesOnTcp) {

@@ -147,5 +147,20 @@ TEST_F(UdpTest, ASocketOnlyForIpv6TakesNoIpv4) {
     EXPECT_EQ(take(one, six), "six from 0.0.0.1:7000");
 }
 
+TEST_F(UdpTest, TheHopLimitOfIpv6ReachesTheReceiver) {
+    const long sender = bound(one, {}, AF_INET6);
+    const long receiver = bound(two, {0, 7002}, AF_INET6);
+    set(two, receiver, IPPROTO_IPV6, IPV6_RECVHOPLIMIT, 1);
+    use(one, SYS_connect, sender, {TcpAddress::kLoopbackOfIpv6, 7002}, AF_INET6);
+    const std::string sent = Ancillary{IPPROTO_IPV6, IPV6_HOPLIMIT, bytes_of_value(200)}.bytes();
+    std::string item = sent;
+    msghdr message{nullptr, 0, nullptr, 0, item.data(), item.size(), 0};
+    EXPECT_EQ(one(SYS_sendmsg, sender, &message, 0), 0);
+    deliver();
+    std::ranges::fill(item, 0);
+    EXPECT_EQ(two(SYS_recvmsg, receiver, &message, 0), 0);
+    EXPECT_EQ(item, sent);
+}
+
 }  // namespace
 }  // namespace wavetank
