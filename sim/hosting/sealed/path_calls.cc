@@ -132,7 +132,8 @@ std::optional<long> ProcessCalls::translate_path(ProcessCall& call, std::size_t 
             context_.files.allow_links_to_real();
     }
     call.opened_path = found.path;
-    if (folder != nullptr && !found.has_met_node) return std::nullopt;
+    if (folder != nullptr && folder->description->node == nullptr && !found.has_met_node)
+        return std::nullopt;
     std::string& kept = call.paths[argument / 2];
     kept = found.has_met_node ? found.path : path;
     translated[argument] = reinterpret_cast<long>(kept.c_str());

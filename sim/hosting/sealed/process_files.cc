@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 #include <sys/syscall.h>
 
+#include <array>
 #include <cerrno>
 #include <charconv>
-#include <cstring>
 
 #include "sim/hosting/sealed/process_calls.h"
 
@@ -51,12 +51,23 @@ std::optional<std::string> text_of(const ProcessEntry& process, int id, std::str
         for (const std::string& word : process.words) text += word + '\0';
         return text;
     }
+    const std::string_view state =
+        std::array{"R (running)", "T (stopped)", "Z (zombie)"}[std::to_underlying(process.state)];
+    if (file == "status") {
+        return fmt::format(
+            "Name:\t{0}\nState:\t{1}\nTgid:\t{2}\nPid:\t{3}\nPPid:\t{4}\nTracerPid:\t0\n"
+            "Uid:\t{5}\t{5}\t{5}\t{5}\nGid:\t{5}\t{5}\t{5}\t{5}\nVmPeak:\t   65536 kB\n"
+            "VmSize:\t   65536 kB\nVmHWM:\t   16384 kB\nVmRSS:\t   16384 kB\nThreads:\t{6}\n"
+            "Cpus_allowed:\t1\nCpus_allowed_list:\t0\n",
+            name, state, process.id, id, process.parent, kSimulatedUser,
+            threads_of(process).size());
+    }
     if (file != "stat") return std::nullopt;
     return fmt::format(
         "{} ({}) {} {} {} {} 0 -1 0 0 0 0 0 0 0 0 0 20 0 {} 0 0 67108864 4096 "
         "18446744073709551615 0 0 0 0 0 0 0 0 0 0 0 0 17 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n",
-        id, name, "RTZ"[std::to_underlying(process.state)], process.parent, process.group,
-        process.session, threads_of(process).size());
+        id, name, state[0], process.parent, process.group, process.session,
+        threads_of(process).size());
 }
 
 }  // namespace
@@ -64,46 +75,54 @@ std::optional<std::string> text_of(const ProcessEntry& process, int id, std::str
 // Returns a result unless the path, which it may change, is for the files of the machine.
 std::optional<long> ProcessCalls::on_process_file(ProcessCall& call, std::string& path,
                                                   std::size_t argument) {
-    if (!path.starts_with("/proc/")) return std::nullopt;
-    std::string_view rest = std::string_view(path).substr(std::strlen("/proc/"));
+    std::string_view rest = std::string_view(path).substr(1);
+    if (take_name(rest) != "proc") return std::nullopt;
+    const bool reads_link = call.asked.number == SYS_readlinkat;
+    const auto make_up = [&](mode_t type, const std::string& text) {
+        call.made_up_node = std::make_shared<RealFiles::Node>(RealFiles::make_up(path, type, text));
+        if (S_ISDIR(type)) call.made_up_node->status.st_nlink = 2 + call.made_up_names.size();
+        call.made_up_node->status.st_uid = call.made_up_node->status.st_gid = kSimulatedUser;
+        return RealFiles::Found{call.made_up_node.get(), 0, path};
+    };
+    const auto answer = [&](mode_t type, const std::string& text = "") {
+        return on_real_path(call, make_up(type, text), argument + 1);
+    };
     const std::string_view first = take_name(rest);
-    const bool is_own = first == "self" || thread_of(entry_, id_in(first)) != nullptr;
-    const ProcessEntry* const process = is_own ? &entry_ : context_.table->find(id_in(first));
-    if (process == nullptr) return std::nullopt;
-    int thread = first == "self" ? entry_.id : id_in(first);
-    auto node = std::make_shared<RealFiles::Node>(RealFiles::make_up(path, S_IFDIR, ""));
-    if (first == "self" && rest.empty()) {
-        *node = RealFiles::make_up(path, S_IFLNK, std::to_string(entry_.id));
-        if (call.asked.number != SYS_readlinkat) return std::nullopt;
-    } else if (rest == "task" || rest == "task/") {
-        call.made_up_names = threads_of(*process);
-        node->status.st_nlink = 2 + call.made_up_names.size();
-    } else {
-        if (rest.starts_with("task/")) {
-            take_name(rest);
-            thread = id_in(take_name(rest));
-            if (thread_of(*process, thread) == nullptr) return -ENOENT;
-        }
-        if (const std::optional<std::string> text = text_of(*process, thread, rest)) {
-            *node = RealFiles::make_up(path, S_IFREG, *text);
-        } else if (rest.empty()) {
-            call.made_up_names = {"cmdline", "comm", "stat"};
-        } else if (process != &entry_) {
-            return refuse(fmt::format("the file /proc/PID/{} of another process", rest), EACCES);
-        } else {
-            path = rest == "cwd" && call.asked.number != SYS_readlinkat
-                       ? working_folder_
-                       : fmt::format("/proc/self/{}", rest);
-            if (rest != "cwd" || call.asked.number != SYS_readlinkat) return std::nullopt;
-            *node = RealFiles::make_up(path, S_IFLNK, working_folder_);
-        }
+    if (first.empty() && call.asked.number == SYS_openat) {
+        for (const int id : context_.table->ids()) call.made_up_names.push_back(std::to_string(id));
+        return answer(S_IFDIR);
     }
-    call.made_up_node = node;
-    if (rest != "comm" || process != &entry_ || call.asked.number != SYS_openat)
-        return on_real_path(call, {node.get(), 0, path}, argument + 1);
-    const long descriptor = open_real(call, *node);
-    if (descriptor >= 0) descriptors_.at(descriptor)->description->named_thread = thread;
-    return descriptor;
+    if (first == "self" && rest.empty() && reads_link)
+        return answer(S_IFLNK, std::to_string(entry_.id));
+    int thread = first == "self" ? entry_.id : id_in(first);
+    const bool is_own = thread == entry_.id || thread_of(entry_, thread) != nullptr;
+    const ProcessEntry* const process = is_own ? &entry_ : context_.table->find(thread);
+    if (process == nullptr) return std::nullopt;
+    if (rest == "task" || rest == "task/") {
+        call.made_up_names = threads_of(*process);
+        return answer(S_IFDIR);
+    }
+    if (rest.starts_with("task/")) {
+        take_name(rest);
+        thread = id_in(take_name(rest));
+        if (thread_of(*process, thread) == nullptr) return -ENOENT;
+    }
+    if (rest.empty()) {
+        call.made_up_names = {"cmdline", "comm", "stat", "status"};
+        return answer(S_IFDIR);
+    }
+    if (const std::optional<std::string> text = text_of(*process, thread, rest)) {
+        if (rest != "comm" || !is_own || call.asked.number != SYS_openat)
+            return answer(S_IFREG, *text);
+        const long descriptor = open_real(call, *make_up(S_IFREG, *text).node);
+        if (descriptor >= 0) descriptors_.at(descriptor)->description->named_thread = thread;
+        return descriptor;
+    }
+    if (!is_own && rest != "statm")
+        return refuse(fmt::format("the file {} of another process in /proc", rest), EACCES);
+    if (rest == "cwd" && reads_link) return answer(S_IFLNK, working_folder_);
+    path = rest == "cwd" ? working_folder_ : fmt::format("/proc/self/{}", rest);
+    return std::nullopt;
 }
 
 // A write to the file comm.

@@ -93,6 +93,10 @@ ProcessTable::Entry* ProcessTable::find(int id) {
     return found == entries_.end() ? nullptr : &found->second;
 }
 
+std::vector<int> ProcessTable::ids() const {
+    return entries_ | std::views::keys | std::ranges::to<std::vector>();
+}
+
 int ProcessTable::id_of_number(uint32_t number) const {
     for (const auto& [id, each] : entries_) {
         if (each.number == number) return id;

@@ -68,6 +68,7 @@ class ProcessTable {
     long size_of_tree(uint32_t number) const;
     // Null if there is none.
     Entry* find(int id);
+    std::vector<int> ids() const;
     // Of the process with this number; zero if there is none.
     int id_of_number(uint32_t number) const;
 

@@ -67,7 +67,8 @@ TEST(ProcessTree, SignalsAnotherOneOfItsMachine) {
     NodeForTests node;
     const SealedProcess& server =
         node.start(script("trap 'exit 9' HUP; echo $$ >pid; sleep 100 & wait"));
-    EXPECT_EQ(node.run(script("sleep 1; kill -HUP $(cat pid)")), kExitsWell);
+    EXPECT_EQ(node.run(script("sleep 1; grep -qx sleep /proc/*/comm && kill -HUP $(cat pid)")),
+              kExitsWell);
     EXPECT_EQ(server.end().value().code, 9);
 }
 
