@@ -49,8 +49,8 @@ bool is_aio(long number) {
 
 // True if it has had no effect while it waits.
 bool may_be_cancelled(const SystemCall& call) {
-    constexpr long kCalls[] = {SYS_read,    SYS_accept4, SYS_epoll_pwait, SYS_flock,
-                               SYS_connect, SYS_fcntl,   SYS_io_getevents};
+    constexpr long kCalls[] = {SYS_read,    SYS_accept4, SYS_epoll_pwait,  SYS_flock,
+                               SYS_connect, SYS_fcntl,   SYS_io_getevents, SYS_openat};
     return std::ranges::contains(kCalls, call.number) ||
            (receives(call) && (call.integer(3) & MSG_WAITALL) == 0);
 }

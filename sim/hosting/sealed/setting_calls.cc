@@ -47,7 +47,7 @@ std::optional<long> ProcessCalls::on_setting(const SystemCall& asked) {
 // The simulated Linux has one umask and one working folder for all processes. Paths reach it as
 // absolute ones, except those in the addresses of Unix sockets.
 void ProcessCalls::lend_settings(const SystemCall& asked) {
-    if (asked.number == SYS_mkdirat || asked.number == SYS_bind ||
+    if (asked.number == SYS_mkdirat || asked.number == SYS_mknodat || asked.number == SYS_bind ||
         (asked.number == SYS_openat && (asked.integer(2) & (O_CREAT | O_TMPFILE)) != 0))
         linux_call_(SYS_umask, umask_);
     const std::size_t at = asked.number == SYS_sendto ? 4 : 1;

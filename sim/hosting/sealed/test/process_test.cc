@@ -37,7 +37,7 @@ TEST(Process, RepeatsIdsAndOrderAndKeepsLinesApart) {
     for (int i = 0; i < 2; ++i) {
         NodeForTests node;
         EXPECT_EQ(node.run(script("for i in a b c; do (printf $i; sleep 1; echo $i) & done; wait;"
-                                  "echo $(probe chance | tail -1) $!")),
+                                  "mkfifo f; probe chance >f & echo $(tail -1 f) $!")),
                   kExitsWell);
         for (const char* line : {"aa\n", "bb\n", "cc\n"}) EXPECT_THAT(node.output, HasSubstr(line));
         outputs.insert(node.output);
