@@ -75,7 +75,7 @@ install_packages_of() {
     local package
     for package in "${missing[@]}"; do
         [[ $package == openssh-server ]] && package=ssh
-        [[ -d /run/systemd/system && $package =~ ^(nginx|beanstalkd|ssh$) ]] || continue
+        [[ -d /run/systemd/system && $package =~ ^(nginx|beanstalkd|etcd|nats-server|zookeeper$|ssh$) ]] || continue
         "${as_root[@]}" systemctl disable --now "${BASH_REMATCH[1]}" ||
             say "packages: the service ${BASH_REMATCH[1]} could not be turned off"
     done

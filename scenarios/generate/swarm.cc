@@ -54,28 +54,7 @@ void draw_interim_leader(Draws& draws, Setup* setup) {
     setup->nemesis->follow_up = Ratio::of(4, 5);
 }
 
-}  // namespace
-
-void shorten(int64_t timeouts, Setup* setup) {
-    const Duration enough = setup->options.election_timeout_max * timeouts;
-    setup->duration = std::min(setup->duration, std::max(enough, milliseconds(750)));
-}
-
-Setup draw_swarm(uint64_t seed, SwarmTarget target, const SwarmFit& fit) {
-    const bool varies = seed >= variation_of(0, 1);
-    Draws draws = varies ? Draws(seed % kVariedSeeds, seed / kVariedSeeds) : Draws(seed);
-    Setup setup;
-    setup.name = fmt::format("swarm_{}", seed);
-    const auto tell_profile = [&](const char* name) {
-        setup.story = fmt::format("Drawn by the swarm from seed {}. Profile: {}.", seed, name);
-    };
-    if (draws.happens("majority_rounds", fit.percent_with_rounds)) {
-        tell_profile("bare majorities");
-        draw_majority_rounds(draws, fit.system, &setup);
-        return setup;
-    }
-    const SwarmProfile& profile = draw_profile(draws, target);
-    tell_profile(profile.name);
+Setup drawn_by(const SwarmProfile& profile, Draws& draws, SwarmTarget target, Setup setup) {
     draw_members(draws, profile.members, &setup);
     draw_conditions(draws, profile.storage, &setup);
     draw_options(draws, &setup);
@@ -112,8 +91,39 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target, const SwarmFit& fit) {
         draw_hold_ups(draws, &setup);
         draw_library_start(draws, &setup);
         draw_socket_buffers(draws, &setup);
-        follow_server_times(fit.system, &setup);
     }
+    return setup;
+}
+
+}  // namespace
+
+void shorten(int64_t timeouts, Setup* setup) {
+    const Duration enough = setup->options.election_timeout_max * timeouts;
+    setup->duration = std::min(setup->duration, std::max(enough, milliseconds(750)));
+}
+
+Setup draw_swarm(uint64_t seed, SwarmTarget target, const SwarmFit& fit) {
+    const bool varies = seed >= variation_of(0, 1);
+    Draws draws = varies ? Draws(seed % kVariedSeeds, seed / kVariedSeeds) : Draws(seed);
+    Setup setup;
+    setup.name = fmt::format("swarm_{}", seed);
+    const auto tell_profile = [&](const char* name) {
+        setup.story = fmt::format("Drawn by the swarm from seed {}. Profile: {}.", seed, name);
+    };
+    const uint64_t for_commands = percent_for_commands(fit.system);
+    if (for_commands > 0 && draws.happens("commands", for_commands)) {
+        tell_profile("own commands");
+        draw_for_commands(draws, fit.system, &setup);
+    } else if (draws.happens("majority_rounds", fit.percent_with_rounds)) {
+        tell_profile("bare majorities");
+        draw_majority_rounds(draws, fit.system, &setup);
+    } else {
+        const SwarmProfile& profile = draw_profile(draws, target);
+        tell_profile(profile.name);
+        setup = drawn_by(profile, draws, target, std::move(setup));
+        if (target <= SwarmTarget::Library) follow_server_times(fit.system, &setup);
+    }
+    add_fault_commands(fit.system, &setup);
     return setup;
 }
 

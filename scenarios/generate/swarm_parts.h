@@ -98,6 +98,11 @@ void draw_operator(Draws& draws, Setup* setup);
 void draw_large_cluster(Draws& draws, Setup* setup);
 // Servers fall behind, and get their entries from the leader's files.
 void draw_long_log(Draws& draws, Setup* setup);
+// A whole setup for the user's own commands, and the share of the seeds that have it.
+void draw_for_commands(Draws& draws, const SystemSetup& system, Setup* setup);
+uint64_t percent_for_commands(const SystemSetup& system);
+// Lets the nemesis of any setup run the executable's faults.
+void add_fault_commands(const SystemSetup& system, Setup* setup);
 void draw_idle_hours(Draws& draws, Setup* setup);
 // For these: a round trip with its write takes a good part of an election timeout.
 void draw_short_timeouts(Draws& draws, Setup* setup);

@@ -6,7 +6,7 @@ namespace wavetank {
 
 uint64_t percent_with_rounds(const SystemSetup& system) {
     // The oracles see each step of our own Raft, so its defects need to do no harm.
-    if (system.empty()) return 0;
+    if (system.empty() || !system.can().serves_clients) return 0;
     if (system.is_executable()) return 85;
     return system.can().admin_requests ? 20 : 40;
 }

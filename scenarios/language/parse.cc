@@ -122,6 +122,7 @@ void for_each_field(Executable* executable, const Visit& visit) {
     visit("http", &executable->http);
     visit("status", &executable->status);
     visit("read", &executable->folders);
+    for (const auto& [name, commands] : kOwnCommands) visit(name, &(executable->*commands));
 }
 
 // Adds a block with the fields that do not have their defaults, if there are any.

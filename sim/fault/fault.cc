@@ -37,6 +37,7 @@ FaultRole fault_role_of(const Action& action) {
         if (disk->change.kind == DiskChangeKind::Save) return None;
         return disk->change.kind == DiskChangeKind::Mend ? Ends : Begins;
     }
+    if (const auto* run = std::get_if<RunCommand>(&action)) return run->fault ? Begins : None;
     if (is_one_of<Restart, Resume, HealNetwork, ReleaseDisk>(action)) return Ends;
     return is_one_of<Crash, Pause, Partition, ChangeClock, WipeDisk, StallDisk, SwapDisk,
                      RestoreBackup, Recover>(action)

@@ -31,8 +31,9 @@ enum class TargetKind : uint8_t {
     Minority,            // the largest number of random voters that may fail: (n - 1) / 2
     MinorityWithLeader,  // the leader, and random others up to a minority
     All,
-    Down,   // all servers that do not run
-    Named,  // those to which an earlier step has given the name `named`
+    Down,       // all servers that do not run
+    Named,      // those to which an earlier step has given the name `named`
+    LastToLog,  // the one that has most recently printed a line with the pattern `logged`
 };
 struct Target {
     TargetKind kind = TargetKind::Servers;
@@ -44,6 +45,7 @@ struct Target {
     std::string named = {};
     std::string except = {};  // the servers with this name are never selected
     std::string name = {};    // later steps know the selected servers by it
+    std::string logged = {};
     friend bool operator==(const Target&, const Target&) = default;
 };
 
@@ -60,10 +62,11 @@ struct Crash {
 };
 WAVETANK_FIELDS(Crash, target, moment, restart_after, cause);
 struct Restart {
-    Target target;                          // those that are down
-    std::optional<SessionLimits> sessions;  // new limits, which they set when they lead
+    Target target;                            // those that are down
+    std::optional<SessionLimits> sessions;    // new limits, which they set when they lead
+    std::optional<std::string> command = {};  // of an executable, from now on
 };
-WAVETANK_FIELDS(Restart, target, sessions);
+WAVETANK_FIELDS(Restart, target, sessions, command);
 // Pauses the process: it handles nothing, its timers do not fire, and its messages wait.
 struct Pause {
     Target target;
@@ -205,6 +208,28 @@ struct ReplaceServer {
 };
 WAVETANK_FIELDS(ReplaceServer, target);
 
+// One of the user's own commands (own_commands.h). Exactly one of the first four is set.
+enum class CommandRole : uint8_t { Setup, Workload, Fault, Check };
+struct RunCommand {
+    std::optional<std::string> setup = {};
+    std::optional<std::string> workload = {};
+    std::optional<std::string> fault = {};
+    std::optional<std::string> check = {};
+    Target target = {};   // it runs once for each of them; none: as its words say
+    Target removes = {};  // they are no members from now on
+    // The name of a mark. The cluster goes back to a copy that was made after it.
+    std::optional<std::string> restores = {};
+
+    CommandRole role() const {
+        using enum CommandRole;
+        return setup ? Setup : workload ? Workload : fault ? Fault : Check;
+    }
+    const std::string& command() const {
+        return (setup ? setup : workload ? workload : fault ? fault : check).value();
+    }
+};
+WAVETANK_FIELDS(RunCommand, setup, workload, fault, check, target, removes, restores);
+
 // A wait without `within` is stuck after such a time without progress (stuck_time in setup.h). It
 // stays undecided after so many of them with progress.
 constexpr Duration kStuckAfter = seconds(60);
@@ -295,6 +320,7 @@ struct ServerQuestion {
         LacksKey,
         HasEntry,  // its disk has an entry of the only one of `terms` at `index`
         HasLog,    // the entries on its disk have these `terms`
+        Logged,    // it has printed a line with the pattern `key`
     };
     Kind kind = Kind::Is;
     Target target;
@@ -348,7 +374,7 @@ using ActionKinds =
                  ChangeMembership, TransferLeadership, TakeSnapshot, WipeDisk, StallDisk,
                  ReleaseDisk, ChangeDisk, SwapDisk, ReplaceServer, Invoke, RunClients, Mark, Expect,
                  MakeBackup, RestoreBackup, Recover, MeasureFigure, Choose, Always, RunNemesis,
-                 StartCampaign>;
+                 StartCampaign, RunCommand>;
 // Its copies are compiled once. Otherwise each file that copies a step or a setup needs seconds for
 // them.
 struct Action : ActionKinds {

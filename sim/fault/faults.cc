@@ -245,9 +245,28 @@ void Faults::act(const Restart& restart) {
     for (const uint32_t position : resolve(restart.target)) {
         Node& node = world_.node(position);
         if (restart.sessions && !node.running()) node.set_session_limits(*restart.sessions);
+        if (world_.commands() != nullptr && is_step() && !node.running()) {
+            if (restart.command) world_.commands()->set_command(position, *restart.command);
+            world_.set_standing(position, World::Standing::Member);
+        }
         any |= ongoing_.restart(position);
     }
     if (!any) report(restart.target, "none of these servers is down");
+}
+
+void Faults::run(const RunCommand& command, const OwnCommands::Done& done) {
+    const bool has_target = command.target != Target();
+    const std::vector<uint32_t> servers =
+        has_target ? resolve(command.target) : std::vector<uint32_t>();
+    if (command.removes != Target()) {
+        for (const uint32_t position : resolve(command.removes))
+            world_.set_standing(position, World::Standing::Outside);
+    }
+    if (!has_target || !servers.empty()) {
+        commands_.run(command.role(), command.command(), servers, done);
+    } else if (done) {
+        agenda_.at(world_.now(), done);
+    }
 }
 
 void Faults::act(const Pause& pause) {

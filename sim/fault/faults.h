@@ -16,6 +16,7 @@
 #include "sim/fault/fault.h"
 #include "sim/fault/fault_probes.h"
 #include "sim/fault/ongoing_faults.h"
+#include "sim/fault/own_commands.h"
 #include "sim/fault/replacements.h"
 #include "sim/fault/request_log.h"
 #include "sim/fault/targets.h"
@@ -69,6 +70,10 @@ class Faults {
 
     const DiskHealth& health() const { return health_; }
     Campaigns& campaigns() { return campaigns_; }
+    OwnCommands& commands() { return commands_; }
+    const OwnCommands& commands() const { return commands_; }
+    // `done` is called when the command has ended, or at once if it has no server to run for.
+    void run(const RunCommand& command, const OwnCommands::Done& done);
     DrawnFaults& drawn() { return drawn_; }
     OngoingFaults& ongoing() { return ongoing_; }
     FaultProbes& probes() { return probes_; }
@@ -152,6 +157,7 @@ class Faults {
     void act(const ChangeDisk& change);
     void act(const SwapDisk& swap);
     void act(const ReplaceServer& replace);
+    void act(const RunCommand& command) { run(command, {}); }
     // Calls `what`, which is no part of a step. Returns the end of what it has begun.
     EndOfFault without_step(const std::function<void()>& what);
     using Links = std::vector<Network::Direction>;
@@ -263,6 +269,7 @@ class Faults {
     OngoingFaults ongoing_;
     FaultProbes probes_{world_, ongoing_};
     Campaigns campaigns_{world_, agenda_, ongoing_};
+    OwnCommands commands_{world_, agenda_, ongoing_};
 
     struct Strobe {
         uint32_t position;

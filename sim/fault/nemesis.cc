@@ -57,7 +57,7 @@ void Nemesis::start_rounds(RoundsContext context) {
     rounds_->start(setup_.majority_rounds, entry);
 }
 
-void Nemesis::start() {
+void Nemesis::start(Duration duration) {
     for (const NemesisFault& fault : kNemesisFaults) {
         if (setup_.*fault.weight > 0) entry_of(fault.kind);
     }
@@ -72,6 +72,7 @@ void Nemesis::start() {
     if (!setup_.ambush.never() || !setup_.follow_up.never()) {
         world_.pair_coverage().set_listener(std::bind_front(&Nemesis::on_rare_state, this));
     }
+    if (setup_.command > 0) plan_first_commands(duration);
     plan_next();
 }
 
@@ -281,6 +282,8 @@ std::function<void()> Nemesis::begin_addition(NemesisKind kind) {
         case NemesisKind::LeaderReturns:
             if (const auto leader = current_leader(world_)) begin_return(*leader);
             return {};
+        case NemesisKind::Command:
+            return begin_command();
         default:
             CHECK(false);  // a change of a disk
     }

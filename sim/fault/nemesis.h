@@ -28,7 +28,8 @@ class Nemesis {
     void start_rounds(RoundsContext context);
     // Null if it has not started any.
     const MajorityRounds* rounds() const { return rounds_.get(); }
-    void start();
+    // `duration` is the time until `stop`, at least.
+    void start(Duration duration = {});
     // Starts no further faults. Faults::end_all ends those that are active.
     void stop();
     // Ends the active faults, and starts no others until `resume`.
@@ -87,6 +88,9 @@ class Nemesis {
     std::function<void()> begin_stall(uint32_t target);
     std::function<void()> begin_snapshot(uint32_t target);
     std::function<void()> begin_transfer();
+    void plan_first_commands(Duration within);
+    std::function<void()> begin_command();
+    void run_command(const std::string& command);
     std::function<void()> begin_disk_fault(DiskChangeKind kind);
     void begin_lag(uint32_t target);
     std::function<void()> begin_failing_disk(uint32_t target, const DiskChange& change);
@@ -147,6 +151,7 @@ class Nemesis {
     std::map<uint64_t, uint64_t> states_;  // how often each has occurred, by the hash of its name
     std::optional<uint32_t> aim_;          // the next any_server()
     uint64_t aimed_partition_ = 0;         // the number of the last such fault
+    std::optional<uint32_t> commanded_;    // the server of the last fault command
     uint64_t return_ = 0;                  // the same
 };
 

@@ -4,6 +4,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "core/base/time.h"
 #include "sim/disk/disk_change.h"
@@ -97,7 +99,9 @@ struct NemesisSetup {
     // The links to one server hold half of their messages (LinkQuality::hold). It often restarts at
     // the end.
     uint32_t old_messages = 0;
-    uint32_t leader_returns = 0;  // see nemesis_past.cc
+    uint32_t leader_returns = 0;             // see nemesis_past.cc
+    uint32_t command = 0;                    // one of `commands` runs for a random server
+    std::vector<std::string> commands = {};  // the faults of the executable; no field of a file
     // No weight: so many rounds come before all other faults (majority/rounds.h).
     uint32_t majority_rounds = 0;
 };
@@ -141,6 +145,7 @@ enum class NemesisKind : uint8_t {
     FailDiskCall,
     OldMessages,
     LeaderReturns,
+    Command,
 };
 constexpr int64_t kLagDurations = 8;
 enum class NemesisClass : uint8_t {
@@ -208,6 +213,7 @@ inline constexpr NemesisFault kNemesisFaults[] = {
     {NemesisKind::OldMessages, "old_messages", &NemesisSetup::old_messages, NemesisClass::Addition},
     {NemesisKind::LeaderReturns, "leader_returns", &NemesisSetup::leader_returns,
      NemesisClass::Addition},
+    {NemesisKind::Command, "command", &NemesisSetup::command, NemesisClass::Addition},
 };
 
 // True if any kind of fault is enabled.

@@ -35,6 +35,8 @@ std::vector<uint32_t> servers_in_role(TargetKind kind, const World& world) {
 
 std::string role_words(const Target& target) {
     if (target.kind == TargetKind::Named) return fmt::format("\"{}\"", target.named);
+    if (target.kind == TargetKind::LastToLog)
+        return fmt::format("the last server to log \"{}\"", target.logged);
     for (const TargetRole& role : kTargetRoles) {
         if (role.kind != target.kind) continue;
         if (!role.counted) return role.words;
@@ -66,6 +68,8 @@ std::vector<uint32_t> servers_in_question(const Target& target, const World& wor
         }
     } else if (target.kind == TargetKind::Named) {
         positions = servers_named(target.named, names);
+    } else if (target.kind == TargetKind::LastToLog) {
+        if (const auto last = world.logs().last_to_log(target.logged)) positions = {*last};
     } else {
         positions = servers_in_role(target.kind, world);
     }
@@ -88,6 +92,8 @@ std::string why_nobody(const Target& target) {
             return "no server is down" + except;
         case TargetKind::Named:
             return fmt::format("no server has the name \"{}\"{}", target.named, except);
+        case TargetKind::LastToLog:
+            return fmt::format("no server{} has logged \"{}\"", except, target.logged);
         default:
             return "there is no server" + except;
     }
@@ -117,6 +123,7 @@ std::vector<const Target*> targets_of(const Action& action) {
             if constexpr (requires { fields.to; }) targets.push_back(&fields.to);
             if constexpr (requires { fields.add; }) targets.push_back(&fields.add);
             if constexpr (requires { fields.remove; }) targets.push_back(&fields.remove);
+            if constexpr (requires { fields.removes; }) targets.push_back(&fields.removes);
         },
         action);
     return targets;
@@ -150,6 +157,22 @@ std::vector<const Expect*> leaves_of(const Expect& question) {
     for (const Expect& part : question.parts)
         std::ranges::copy(leaves_of(part), std::back_inserter(all));
     return all;
+}
+
+std::vector<std::string> log_patterns_of(const Step& step) {
+    std::vector<const Target*> targets;
+    if (step.action) targets = targets_of(*step.action);
+    std::vector<std::string> patterns;
+    for (const Expect* question : leaves_of(step)) {
+        if (!question->of) continue;
+        if (question->of->kind == ServerQuestion::Kind::Logged)
+            patterns.push_back(question->of->key);
+        targets.insert(targets.end(), {&question->of->target, &question->of->leader});
+    }
+    for (const Target* target : targets) {
+        if (target->kind == TargetKind::LastToLog) patterns.push_back(target->logged);
+    }
+    return patterns;
 }
 
 std::vector<const Expect*> leaves_of(const Step& step) {

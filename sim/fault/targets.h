@@ -59,5 +59,7 @@ std::vector<const Expect*> required_by(const Expect& question);
 // All questions without parts in it, at any depth.
 std::vector<const Expect*> leaves_of(const Expect& question);
 std::vector<const Expect*> leaves_of(const Step& step);
+// Those of its conditions and targets (LogWatch).
+std::vector<std::string> log_patterns_of(const Step& step);
 
 }  // namespace wavetank

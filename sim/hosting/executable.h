@@ -19,9 +19,24 @@ struct Executable {
     std::vector<std::string> http = {};     // "NAME=TEMPLATE"
     std::vector<std::string> status = {};   // patterns of log lines
     std::vector<std::string> folders = {};  // real ones, besides the current directory
+    // The user's own commands (docs/workloads.md).
+    std::vector<std::string> setups = {};
+    std::vector<std::string> workloads = {};
+    std::vector<std::string> faults = {};
+    std::vector<std::string> checks = {};
 
     friend bool operator==(const Executable&, const Executable&) = default;
 };
+
+// With the names of their options and fields.
+inline constexpr std::pair<const char*, std::vector<std::string> Executable::*> kOwnCommands[] = {
+    {"setup", &Executable::setups},
+    {"workload", &Executable::workloads},
+    {"fault", &Executable::faults},
+    {"check", &Executable::checks}};
+
+// Wavetank's own clients stay away.
+inline constexpr std::string_view kNoClient = "none";
 
 // The client of a Maelstrom node. ":n0" or ":n1" may follow, as the name of the first one.
 inline constexpr std::string_view kMaelstromClient = "maelstrom";

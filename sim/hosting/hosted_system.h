@@ -11,10 +11,12 @@
 #include "core/system/wavetank_system.h"
 #include "sim/hosting/executable.h"
 #include "sim/world/capabilities.h"
+#include "sim/world/command_runner.h"
 #include "sim/world/node.h"
 
 namespace wavetank {
 
+class Agenda;
 struct ExecutableFacts;  // trial.h
 
 class HostedSystem {
@@ -39,6 +41,8 @@ class HostedSystem {
 
     // For Node::Setup::server: the servers of one world. This object must outlive them.
     virtual Node::MakeServer servers() const = 0;
+    // Call it before the servers start, and destroy the result before them. Null for a library.
+    virtual std::unique_ptr<CommandRunner> commands(World&, Agenda&) { return nullptr; }
     // As wavetank_checks, for the end of the run. This object owns the texts.
     virtual std::vector<wt_check> checks() = 0;
     // Why nothing in this run or in the trial has proved that it has this capability; or null.

@@ -30,11 +30,12 @@ Result<ExecutableTraits> traits_of(const Executable& executable) {
     if (!plan.ok()) return plan.error();
     const ClientProtocol* protocol = plan.value().protocol.get();
     return ExecutableTraits{
-        .cas = protocol == nullptr || protocol->has_cas(),
+        .cas = protocol == nullptr ? plan.value().is_maelstrom : protocol->has_cas(),
         .syncs_files = has_disk(executable),
-        .uses_sockets = protocol != nullptr,
+        .uses_sockets = !plan.value().is_maelstrom,
         .takes_election_timeout = executable.command.contains("{election_ms}"),
-        .takes_heartbeat_interval = executable.command.contains("{heartbeat_ms}")};
+        .takes_heartbeat_interval = executable.command.contains("{heartbeat_ms}"),
+        .lacks_clients = executable.client == kNoClient};
 }
 
 std::vector<std::string> shell_words_of(const std::string& command) {

@@ -68,6 +68,9 @@ constexpr std::string_view kReplyTruth = "reply truth";
 constexpr std::string_view kRequestScope = "request scope";
 constexpr std::string_view kStorageGrowth = "storage growth";
 constexpr std::string_view kBackupTruth = "backup truth";
+constexpr std::string_view kAssertionRule = "assertion";
+constexpr std::string_view kCheckRule = "check";
+constexpr std::string_view kWorkloadRule = "workload";
 constexpr std::string_view kCrashRule = "crash";
 constexpr std::string_view kDeterminismRule = "determinism";
 constexpr std::string_view kEqualityRule = "equality";
@@ -259,6 +262,11 @@ inline constexpr OracleRule kOracleRules[] = {
      "A request changes only the members, the leader or the session that it names."},
     {kStorageGrowth, RuleKind::Safety, RuleTopic::Disks,
      "A storage removes what it no longer uses, and no request makes it outgrow a full disk."},
+    {kAssertionRule, RuleKind::Safety, RuleTopic::Run,
+     "The assertions in the servers and in your commands hold."},
+    {kCheckRule, RuleKind::Safety, RuleTopic::Run, "Each of your checks exits with the status 0."},
+    {kWorkloadRule, RuleKind::Safety, RuleTopic::Run,
+     "Each of your workloads exits with the status 0."},
     {kBackupTruth, RuleKind::Safety, RuleTopic::Run,
      "Backups and disaster recoveries keep the whole state, and start one cluster with later "
      "terms."},

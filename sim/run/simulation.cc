@@ -107,6 +107,11 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
 
 void Simulation::Impl::begin() {
     world_.start_all();
+    commands_ == nullptr ? begin_faults() : set_up();
+}
+
+void Simulation::Impl::begin_faults() {
+    began_ = world_.now();
     clients_.start();
     if (setup_.nemesis) make_nemesis();
     const bool has_rounds = setup_.nemesis && setup_.nemesis->majority_rounds > 0;
@@ -127,6 +132,7 @@ void Simulation::Impl::begin() {
 void Simulation::Impl::make_nemesis() {
     NemesisSetup nemesis = *setup_.nemesis;
     nemesis.beyond_limit = setup_.beyond_limit;
+    nemesis.commands = setup_.system.executable.faults;
     nemesis_.emplace(world_, agenda_, faults_, nemesis);
     // Such a library may refuse to remove one server while another one does not answer.
     if (!setup_.is_from_file && !can_.starts_empty && !can_.completes_admin_requests)
@@ -166,13 +172,13 @@ void Simulation::Impl::begin_rounds() {
 
 void Simulation::Impl::begin_duration() {
     const Instant latest = Instant{} + (nemesis_ ? setup_.nemesis->wait_for_answer : Duration());
-    if (clients_.counts().ok == 0 && world_.now() < latest) {
+    if (clients_.counts().ok == 0 && can_.serves_clients && world_.now() < latest) {
         const Instant next = std::min(latest, world_.now() + setup_.options.heartbeat_interval);
         return agenda_.at(next, [this] { begin_duration(); });
     }
-    if (nemesis_) nemesis_->start();
+    if (nemesis_) nemesis_->start(setup_.duration);
     const Instant end = world_.now() + setup_.duration;
-    if (options_.duration != nullptr) *options_.duration = end - Instant{};
+    if (options_.duration != nullptr) *options_.duration = end - began_.value();
     agenda_.at(end, [this] { end_of_duration(); });
 }
 
@@ -279,7 +285,8 @@ void Simulation::Impl::look_at_load() {
             "the values of {} operations take more than {} GiB; lower value_bytes or duration",
             operations, kBytesOfValuesMax >> 30));
     }
-    const auto alarm = storm_watch_.look({world_.now(), events, world_.under_way(), operations});
+    const auto alarm = storm_watch_.look(
+        {world_.now(), events, world_.under_way(), operations + world_.messages_of_commands()});
     if (!alarm) return;
     // If no server takes part, the steps or the nemesis of the scenario repeat without a pause.
     const ServerId server = alarm->busiest ? alarm->busiest : world_.server_of_next_event();
@@ -363,6 +370,7 @@ void Simulation::Impl::end_of_measuring() {
 }
 
 void Simulation::Impl::heal() {
+    if (commands_ != nullptr && !may_heal()) return;
     timeline_.end_of_faults();
     clients_.give_up_single_requests();
     if (!questions_.clients_can_be_served()) clients_.stop_counting_answers();
@@ -372,10 +380,7 @@ void Simulation::Impl::heal() {
     answered_ = clients_.counts().ok;
     unmet_settings_ = unmet_settings(setup_, world_, findings_);
     unused_settings_ = unused_settings(setup_, world_);
-    if (!setup_.liveness.owed && !setup_.beyond_limit) {
-        phase_ = Phase::Over;
-        return;
-    }
+    if (!setup_.liveness.owed && !setup_.beyond_limit) return end_with_checks();
     World::TraceLine line{TraceKind::Fault, {}, {}};
     line.topic = TraceTopic::Recovery;
     world_.trace(std::move(line), "the faults end, and everything is repaired");
@@ -385,7 +390,7 @@ void Simulation::Impl::heal() {
         // would show now.
         phase_ = Phase::Aftermath;
         agenda_.at(world_.now() + recovery_limits(setup_).leader_within,
-                   [this] { phase_ = Phase::Over; });
+                   [this] { end_with_checks(); });
         return;
     }
     phase_ = Phase::Recovery;
@@ -409,7 +414,8 @@ void Simulation::Impl::end_recovery(std::optional<RecoveryCheck::Stall> stall) {
     if (stall && !stall->doubt.empty()) return cut_short(std::string(stall->doubt) + stall->what);
     recovery_judged_ = true;
     has_stalled_ = stall.has_value();
-    if (stall) fail_liveness(*std::move(stall));
+    if (!stall) return end_with_checks();
+    fail_liveness(*std::move(stall));
     phase_ = Phase::Over;
 }
 
@@ -470,6 +476,10 @@ std::string Simulation::busiest_link() const {
 
 std::string Simulation::awaited() const {
     return impl_->awaited();
+}
+
+std::string Simulation::await_setup() {
+    return impl_->await_setup();
 }
 
 const History& Simulation::history() const {

@@ -80,6 +80,8 @@ class Simulation {
     std::string busiest_link() const;  // see standstill.h
     // What the recovery waits for, as its failure would say; empty at any other time.
     std::string awaited() const;
+    // Runs until the set-up commands of an executable are done. Returns why they are not, or "".
+    std::string await_setup();
     // The server to which the next event happens; zero if there is none.
     ServerId server_of_next_event();
     Instant time_of_next_event();  // never, if there is none

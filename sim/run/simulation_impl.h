@@ -34,6 +34,7 @@ class Simulation::Impl {
     Faults& faults() { return faults_; }
     // Returns the reply; nothing if there is none in time.
     std::optional<std::string> probe(Client::Extra operation);
+    std::string await_setup();
     std::string awaited() const { return phase_ == Phase::Recovery ? recovery_.missing() : ""; }
 
  private:
@@ -41,11 +42,13 @@ class Simulation::Impl {
         Faults,     // timeline and nemesis are active
         Recovery,   // healed: the cluster must work again
         Aftermath,  // healed as far as possible: only safety is checked
+        Checks,     // the user's workloads end, and then the checks run
         Over,
     };
 
     void apply_link_setups();
     void begin();
+    void begin_faults();
     void make_nemesis();
     void begin_rounds();
     void begin_duration();
@@ -63,6 +66,14 @@ class Simulation::Impl {
     void fail_liveness(RecoveryCheck::Stall stall);
     WAVETANK_RARE void give_up(const std::string& why);
     void update_health();
+    // command_phases.cc
+    void set_up();
+    void await_service(Instant latest);
+    bool may_heal();
+    bool have_workloads_ended();
+    void end_with_checks();
+    void judge_commands(Checks& checks);
+    void record_commands(RunRecord* record) const;
     // verdict.cc
     std::vector<Check> judge();
     void list_what_was_tested(Checks& checks) const;
@@ -86,6 +97,8 @@ class Simulation::Impl {
     World world_;
     const Capabilities can_ = world_.node(0).capabilities();  // except for files, all have the same
     Agenda agenda_{world_};
+    const std::unique_ptr<CommandRunner> commands_ =  // null unless it is an executable
+        hosted_ ? hosted_->commands(world_, agenda_) : nullptr;
     Faults faults_{world_, agenda_};
     Clients clients_;
     Questions questions_{world_, clients_};
@@ -98,15 +111,15 @@ class Simulation::Impl {
     };
     Figures figures() const;
     std::optional<Figures> until_operator_;
-    RecoveryCheck recovery_{{setup_, seed_, world_, agenda_, faults_, clients_, questions_,
-                             operator_, findings_,
-                             [this] {
-                                 if (until_operator_) return;
-                                 until_operator_ = figures();
-                                 end_of_own_requests();
-                             },
-                             [this] { timeline_.end_all_watches(); },
-                             [this](auto stall) { end_recovery(std::move(stall)); }}};
+    RecoveryCheck recovery_{
+        {setup_, seed_, world_, agenda_, faults_, clients_, questions_, operator_, findings_,
+         [this] {
+             if (until_operator_) return;
+             until_operator_ = figures();
+             end_of_own_requests();
+         },
+         [this] { timeline_.end_all_watches(); }, [this] { return have_workloads_ended(); },
+         [this](auto stall) { end_recovery(std::move(stall)); }}};
     Backups backups_{{setup_, world_, agenda_, faults_, clients_, findings_, options_.real}};
     Meter meter_{setup_, world_, clients_,
                  options_.figures != nullptr || !setup_.measure.limits.empty()};
@@ -120,6 +133,8 @@ class Simulation::Impl {
     std::vector<Unmet> unused_settings_;  // when the faults ended
 
     Phase phase_ = Phase::Faults;
+    std::optional<Instant> began_;         // the clients and faults, after the set-up
+    std::optional<Instant> served_again_;  // see have_workloads_ended
     bool faults_are_over_ = false;
     bool cut_short_ = false;        // the run could not go on, but has not failed
     uint64_t answered_ = 0;         // operations with an answer from before the recovery

@@ -162,6 +162,7 @@ bool Simulation::Impl::decide_by_log() {
 }
 
 void Simulation::Impl::judge_history(Checks& checks) {
+    if (!can_.serves_clients) return;
     if (setup_.judged_by_log && options_.real != nullptr) {
         const std::string why_not = options_.real->judge_by_log(clients_.history(), findings_);
         checks.made_if(why_not.empty(), kCheckOfHistory, why_not);
@@ -280,6 +281,7 @@ std::vector<Check> Simulation::Impl::judge() {
         // One server is enough for a run: the others have the same storage.
         world_.node(static_cast<uint32_t>(seed_ % world_.servers())).check_leftovers();
         judge_history(checks);
+        if (commands_ != nullptr) judge_commands(checks);
         if (!is_stuck() && !timeline_.is_cut_short() && timeline_.missed().empty())
             judge_evidence();
         return checks.take();
@@ -370,7 +372,7 @@ void Simulation::Impl::record_unmet(RunRecord* record) {
             {RequirementKind::OfOperation, "values",
              place_of(setup_, "liveness") + ": " + missing + "; remove owed: false"});
     }
-    if (nemesis_time_.has_served_nobody(setup_)) {
+    if (can_.serves_clients && nemesis_time_.has_served_nobody(setup_)) {
         constexpr uint64_t kFirstElectionsMax = 3;
         const bool has_elected = nemesis_time_.elections_won > kFirstElectionsMax;
         record->unmet.push_back({RequirementKind::Advice,
@@ -422,7 +424,8 @@ RunRecord Simulation::Impl::finish() {
     if (!can_.uses_our_machine) record.keys_read_back = clients_.keys_read_back();
     record_unmet(&record);
     const bool is_drawn = setup_.lines.empty();  // `shrink` may have removed nearly all requests
-    if (hosted_ && is_drawn && faults_are_over_ && answered_ == 0)
+    if (commands_ != nullptr && record.has_account) record_commands(&record);
+    if (hosted_ && can_.serves_clients && is_drawn && faults_are_over_ && answered_ == 0)
         record.unmet.push_back({RequirementKind::OfCheck, kKeyOfNoAnswer, ""});
     for (const SometimesMark* mark : sometimes_marks()) {
         if (mark->reached.load()) record.sometimes_reached.emplace_back(mark->name);

@@ -22,6 +22,8 @@ const Need kSimulatedDisk{&Can::simulated, "a simulated disk"};
 const Need kMembershipChanges{&Can::admin_requests, "membership changes"};
 const Need kTransferRequests{&Can::admin_requests, "leadership transfers"};
 const Need kSnapshotRequests{&Can::admin_requests, "snapshots"};
+const Need kCommands{&Can::runs_commands, "an executable, beside which commands can run"};
+const Need kClients{&Can::serves_clients, "Wavetank's clients, but has --client none"};
 const Need kLearners{&Can::learners, "learners"};
 const Need kOwnClocks{&Can::own_clocks, "a clock for each server"};
 const Need kLeaderReplacement{&Can::replaces_leaders,
@@ -98,6 +100,7 @@ Needs needs_of_disk(const DiskChange& change) {
 
 Needs needs_of_servers(const ServerQuestion& question, Metric metric) {
     using Kind = ServerQuestion::Kind;
+    if (question.kind == Kind::Logged) return {};  // see needs_of(Step)
     if (question.is_about_key()) return {{&Can::shows_core, "servers that show their keys"}};
     if (question.is_about_log()) return {{&Can::shows_core, "servers that show their stored log"}};
     if (question.kind == Kind::Follows)
@@ -134,6 +137,12 @@ bool asks_who_leads(const Expect& question, bool awaits_win) {
     });
 }
 
+// No executable promises to survive a damaged disk, or to wait until it is added. So only the steps
+// of a file may ask for that.
+bool has_own_operator(const Setup& setup) {
+    return setup.is_from_file && setup.system.can().runs_commands;
+}
+
 template <class Kind, class... Kinds>
 concept OneOf = (std::is_same_v<Kind, Kinds> || ...);
 
@@ -146,8 +155,10 @@ struct ActionNeeds {
         return {};
     }
     Needs operator()(const Invoke& invoke) const {
-        return needs_among({{invoke.expected.has_value(), "", {&Can::cas, "compare-and-set"}}});
+        return needs_among({{true, "", kClients},
+                            {invoke.expected.has_value(), "", {&Can::cas, "compare-and-set"}}});
     }
+    Needs operator()(const RunCommand&) const { return {kCommands}; }
     Needs operator()(const Crash& crash) const {
         return needs_among(
             {{crash.cause == CrashCause::PowerCut, "", {&Can::simulated, "a loss of power"}}});
@@ -155,7 +166,8 @@ struct ActionNeeds {
     Needs operator()(const Restart& restart) const {
         return needs_among({{restart.sessions.has_value(),
                              "",
-                             {&Can::shows_core, "limits that differ between servers"}}});
+                             {&Can::shows_core, "limits that differ between servers"}},
+                            {restart.command.has_value(), "", kCommands}});
     }
     Needs operator()(const ChangeLinks& change) const {
         return change.change == LinkChange::Quality ? needs_of_link(change.quality, "") : Needs{};
@@ -186,7 +198,13 @@ struct ActionNeeds {
     Needs operator()(const OneOf<WipeDisk, SwapDisk> auto&) const {
         return {kSimulatedDisk, kEmptyStart};
     }
-    Needs operator()(const ChangeDisk& disk) const { return needs_of_disk(disk.change); }
+    Needs operator()(const ChangeDisk& disk) const {
+        const DiskChange& change = disk.change;
+        const bool rots =
+            change.kind == DiskChangeKind::Rot && !change.place.file && !change.place.entry;
+        if (has_own_operator(setup) && (rots || change.kind == DiskChangeKind::Lose)) return {};
+        return needs_of_disk(change);
+    }
     Needs operator()(const ReplaceServer&) const { return {kSimulatedDisk, kMembershipChanges}; }
     Needs operator()(const Recover& recover) const {
         Needs needs = (*this)(MakeBackup{});
@@ -324,6 +342,7 @@ Needs needs_of_nemesis(const NemesisSetup& nemesis, const Setup& setup) {
                            {nemesis.majority_rounds > 0,
                             "nemesis.majority_rounds",
                             {&Can::simulated, "faults at a server's syncs"}},
+                           {nemesis.majority_rounds > 0, "nemesis.majority_rounds", kClients},
                            {!nemesis.ambush.never(),
                             "nemesis.ambush",
                             {&Can::simulated, "faults at rare states"}},
@@ -349,7 +368,7 @@ Needs needs_of(const Expect& question) {
         case SessionsExpired:
         case Outage:
         case WriteOutage:
-            return {};
+            return {kClients};
         case Leader:
         case NewLeader:
         case Voters:
@@ -426,6 +445,8 @@ Needs needs_of(const NemesisFault& fault) {
             return {{&Can::simulated, "a simulated world"}};
         case SwapDisk:
             return {kSimulatedDisk, kEmptyStart};
+        case Command:
+            return {kCommands};
         case FailDiskCall:
             return needs_of_disk({.kind = DiskChangeKind::Fail});
         case FailDisk:
@@ -449,6 +470,8 @@ Needs needs_of(const Step& step, const Setup& setup) {
     if ((step.when && asks_who_leads(*step.when, /*awaits_win=*/true)) ||
         (expected != nullptr && asks_who_leads(*expected, /*awaits_win=*/false)))
         needs.push_back(kShownFollowers);
+    if (!log_patterns_of(step).empty())
+        needs.push_back({&Can::runs_commands, "the output of an executable"});
     for (Need& need : needs) need.step = &step;
     return needs;
 }
@@ -459,6 +482,7 @@ Needs needs_of_first_members(const Setup& setup) {
     const Configuration members(*setup.members);
     const bool are_first =
         members.learners().empty() && members.voters().back().value() == members.voters().size();
+    if (are_first && has_own_operator(setup)) return {};
     return {{are_first ? &Can::admin_requests : &Can::member_roles,
              "other members than the first servers", "members"}};
 }

@@ -76,6 +76,11 @@ const Step* step_with_transfers(const Setup& setup) {
 void fit_clients_to_store(Setup* setup) {
     if (setup->system.can().uses_our_machine) return;
     WorkloadSetup& workload = setup->workload;
+    if (!setup->system.can().serves_clients) {
+        workload.clients = workload.readers = 0;
+        workload.may_be_unanswered = true;
+        return;
+    }
     const auto remove = [setup](uint32_t* field, const char* name, bool is_default) {
         if (std::exchange(*field, 0) > 0 && !is_default)
             leave_out(RequirementKind::OfOperation, "clients", name, setup);
@@ -101,7 +106,7 @@ void fit_clients_to_store(Setup* setup) {
 }
 
 void add_waiting_servers(Setup* setup) {
-    if (setup->members) return;
+    if (setup->members || setup->system.is_executable()) return;
     uint32_t lost = setup->nemesis && setup->nemesis->lose_disk > 0 ? 1 : 0;
     for (const Step& step : setup->timeline) {
         if (!step.action) continue;

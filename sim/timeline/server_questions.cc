@@ -100,6 +100,9 @@ ServerQuestionWords server_question_words(const Expect& question) {
                     fmt::format("entry {} of term {}", of.index.value(), of.terms.at(0).value())};
         case QuestionKind::HasLog:
             return {who, "has", "to have", log_words(of.terms)};
+        case QuestionKind::Logged:
+            return {of.target.logged == of.key ? "a server" : who, "has logged", "to log",
+                    value_words(of.key)};
         case QuestionKind::Number:
             break;
     }
@@ -108,6 +111,7 @@ ServerQuestionWords server_question_words(const Expect& question) {
 }
 
 void ServerQuestions::mark() {
+    marked_line_ = world_.logs().last_line();
     marked_.assign(world_.servers(), std::nullopt);
     for (uint32_t i = 0; i < world_.servers(); ++i) {
         if (!world_.node(i).running()) continue;
@@ -218,6 +222,9 @@ bool ServerQuestions::holds_at(uint32_t position, const Expect& question) const 
     const ServerQuestion& of = question.of.value();
     if (of.kind == QuestionKind::Is) return is_in(position, of.state);
     if (of.kind == QuestionKind::IsNot) return !is_in(position, of.state);
+    if (of.kind == QuestionKind::Logged)
+        return world_.logs().last_line_of(position, of.key) >
+               (question.since_mark ? marked_line_ : 0);
     if (of.is_about_log())
         return log_is_as_asked(world_.node(position).storage(), of) &&
                world_.node(position).disk_state() == DiskState::Sound;
@@ -264,6 +271,10 @@ std::string ServerQuestions::seen_at(uint32_t position, const Expect& question) 
     if (of.kind == QuestionKind::Is || of.kind == QuestionKind::IsNot) {
         return state_words(position, of.state);
     }
+    if (of.kind == QuestionKind::Logged) {
+        if (holds_at(position, question)) return "has logged it";
+        return question.since_mark ? "has not logged it since the mark" : "has not logged it";
+    }
     if (of.is_about_log()) {
         const DiskState disk = world_.node(position).disk_state();
         if (disk != DiskState::Sound) return fmt::format("has a disk that is {}", words_of(disk));
@@ -304,6 +315,7 @@ void ServerQuestions::add_seen_at(uint32_t position, const Expect& question,
         add(is_in(position, ServerState::Voter));
         return add(is_in(position, ServerState::Member));
     }
+    if (of.kind == QuestionKind::Logged) return add(holds_at(position, question));
     if (of.is_about_log())
         return signature->add_choice(stored_term(node.storage(), of.index).value());
     add(node.running());

@@ -64,6 +64,7 @@ class ServerQuestions {
 
     const World& world_;
     ServerNames names_;
+    uint64_t marked_line_ = 0;                    // see LogWatch
     std::vector<std::optional<Numbers>> marked_;  // by position; empty before the first mark
 };
 

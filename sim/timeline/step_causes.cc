@@ -52,6 +52,8 @@ std::optional<InForce> in_force_by(OngoingFaults::Kind kind, const OngoingFaults
 
 std::optional<CauseKind> cause_kind_of(const Step& step) {
     if (!step.action || step.independent) return std::nullopt;
+    if (const auto* run = std::get_if<RunCommand>(&*step.action))
+        return run->check ? std::nullopt : std::optional(CauseKind::Request);
     const FaultRole role = fault_role_of(*step.action);
     if (role == FaultRole::Ends)
         return does<Restart>(step) ? CauseKind::Restart : CauseKind::Repair;

@@ -124,7 +124,7 @@ struct StepEffects::SignOf {
     Sign operator()(
         const among<Crash, Restart, Resume, HealNetwork, WipeDisk, ReleaseDisk, SwapDisk,
                     MakeBackup, RestoreBackup, Recover, RunClients, RunNemesis, Mark, Choose,
-                    Expect, Always, MeasureFigure> auto&) const {
+                    Expect, Always, MeasureFigure, RunCommand> auto&) const {
         return Sign::None;
     }
 };

@@ -81,7 +81,11 @@ std::string labelled(const Step& step, const std::string& what) {
 }  // namespace
 
 Timeline::Timeline(const Parts& parts, std::vector<Step> steps)
-    : parts_(parts), steps_(std::move(steps)) {}
+    : parts_(parts), steps_(std::move(steps)) {
+    for (const Step& step : steps_) {
+        for (const std::string& pattern : log_patterns_of(step)) parts_.world.logs().watch(pattern);
+    }
+}
 
 void Timeline::start() {
     checks_.start();
@@ -184,7 +188,9 @@ bool Timeline::awaits_voters() {
 
 bool Timeline::is_forming() const {
     const Capabilities& can = parts_.world.node(0).capabilities();
-    if (can.shows_core || !can.simulated || parts_.faults.requests().size() > 0) return false;
+    if (can.shows_core || can.runs_commands || !can.simulated ||
+        parts_.faults.requests().size() > 0)
+        return false;
     for (uint32_t i = 0; i < first_voters_; ++i) {
         const Node& node = parts_.world.node(i);
         if (node.running() && node.facts().members.voters().size() < first_voters_) return true;
@@ -469,7 +475,7 @@ void Timeline::begin(const Step& step, const Action& any) {
             parts_.faults.resolve(action.target);
         } else if constexpr (std::is_same_v<Kind, Invoke> || std::is_same_v<Kind, Expect> ||
                              std::is_same_v<Kind, ChangeDisk> || std::is_same_v<Kind, Always> ||
-                             std::is_same_v<Kind, RunNemesis> ||
+                             std::is_same_v<Kind, RunNemesis> || std::is_same_v<Kind, RunCommand> ||
                              std::is_same_v<Kind, MeasureFigure>) {
             carry_out(action, step);
         } else if constexpr (std::is_same_v<Kind, MakeBackup> ||
@@ -549,12 +555,21 @@ void Timeline::carry_out(const Invoke& invoke, const Step& step) {
     }
 }
 
+void Timeline::carry_out(const RunCommand& run, const Step& step) {
+    if (Observer* observer = parts_.world.observer(); run.restores && observer != nullptr)
+        observer->on_disk_restored(marks_[*run.restores]);
+    if (run.workload || run.fault) return parts_.faults.run(run, {});
+    parts_.faults.run(run, [done = wait_for(step)] { done(""); });
+}
+
 // A scenario may damage only as many disks as the cluster can survive, unless it sets beyond_limit.
 void Timeline::carry_out(const ChangeDisk& change, const Step& step) {
     const DiskHealth& health = parts_.faults.health();
     const bool before = health.within_limit();
     parts_.faults.carry_out(change);
     if (parts_.beyond_limit || !before || health.within_limit()) return;
+    // Commands may fill the disks of an executable again.
+    if (parts_.world.commands() != nullptr && change.change.kind == DiskChangeKind::Lose) return;
     fail(step,
          {"more disks are damaged than the cluster can tolerate; damage fewer at a time, or set "
           "beyond_limit: true"});

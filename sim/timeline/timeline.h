@@ -127,6 +127,7 @@ class Timeline {
     void carry_out(const Invoke& invoke, const Step& step);
     void carry_out(const ChangeDisk& change, const Step& step);
     void carry_out(const Expect& expect, const Step& step);
+    void carry_out(const RunCommand& run, const Step& step);
     void carry_out(const RunNemesis& order, const Step& step);
     void carry_out(const MeasureFigure& measure, const Step& step);
     bool check(Watch& watch);

@@ -87,6 +87,8 @@ struct ExecutableTraits {
     bool replicates = false;              // each server sends data to another one
     bool takes_election_timeout = false;  // these two: its command has the placeholder
     bool takes_heartbeat_interval = false;
+    bool lacks_clients = false;  // --client none
+    bool asserts = false;        // with an Antithesis SDK
 
     static constexpr bool ExecutableTraits::*kFields[] = {
         &ExecutableTraits::shows_leaders,
@@ -102,7 +104,9 @@ struct ExecutableTraits {
         &ExecutableTraits::uses_sockets,
         &ExecutableTraits::replicates,
         &ExecutableTraits::takes_election_timeout,
-        &ExecutableTraits::takes_heartbeat_interval};
+        &ExecutableTraits::takes_heartbeat_interval,
+        &ExecutableTraits::lacks_clients,
+        &ExecutableTraits::asserts};
 
     // Only the new command of an upgrade has it, so clients cannot use it.
     bool gains_cas = false;
@@ -135,6 +139,7 @@ struct Capabilities {
     // It can come back under its id with an empty disk. Otherwise a lost disk is its end.
     bool starts_empty = false;
     bool initial_state = false;  // it can begin with a given log
+    bool runs_commands = false;  // the user's own (command_runner.h); steps also see its output
 
     // --- What it shows ---
     // Its core and what it has stored can be read: HostedServer::replica and disk.
@@ -155,6 +160,7 @@ struct Capabilities {
     // It replicates our state machines. Otherwise it is a whole key-value store with fewer
     // operations.
     bool uses_our_machine = false;
+    bool serves_clients = false;  // those of Wavetank
     bool cas = false;
     bool applications = false;  // other ones than the key-value store, with their watches
     // The replies of an application can be judged without the whole log of a server.
@@ -210,6 +216,7 @@ constexpr Capabilities capabilities_of_own_core(bool has_files = true) {
             .shows_leader = true,
             .shows_log = true,
             .uses_our_machine = true,
+            .serves_clients = true,
             .cas = true,
             .applications = true,
             .application_snapshots = true,
@@ -251,6 +258,7 @@ constexpr Capabilities capabilities_of_library(const LibraryExports& has) {
             .shows_log = has.entry,
             .shows_only_applied = !has.indexes,
             .uses_our_machine = !has.operation,
+            .serves_clients = true,
             .cas = !has.operation || has.cas,
             .admin_requests = has.order,
             .old_ids = has.old_ids,
@@ -273,6 +281,7 @@ constexpr Capabilities capabilities_of_executable(const ExecutableTraits& has) {
             .sockets = has.uses_sockets,
             .has_files = true,
             .disk_errors = has.syncs_files,
+            .runs_commands = true,
             .shows_state = has.shows_leaders,
             .shows_candidates = has.shows_candidates,
             .shows_followers = has.shows_followers,
@@ -281,7 +290,9 @@ constexpr Capabilities capabilities_of_executable(const ExecutableTraits& has) {
             .shows_indexes = has.shows_commit,
             .shows_log = has.shows_log,
             .shows_only_commit = !has.shows_log,
-            .shows_life = has.replicates,
+            // Some Rafts are silent until a client writes.
+            .shows_life = has.replicates && !has.lacks_clients,
+            .serves_clients = !has.lacks_clients,
             .cas = has.cas,
             .old_ids = true,
             .transfers = true,
@@ -300,6 +311,7 @@ constexpr Capabilities capabilities_of_real_servers(bool on_this_machine) {
             .shows_indexes = true,
             .shows_leader = true,
             .uses_our_machine = true,
+            .serves_clients = true,
             .cas = true,
             .applications = true,
             .local_data = on_this_machine,

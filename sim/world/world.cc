@@ -14,6 +14,7 @@
 #include "sim/network/round_trip.h"
 #include "sim/observe/observe_step.h"
 #include "sim/observe/words.h"
+#include "sim/world/command_runner.h"
 
 namespace wavetank {
 namespace {
@@ -78,6 +79,7 @@ inline void World::handle(const QueuedEvent& event) {
             arrive({peer_flights_[event.subject].from, peer_flights_[event.subject].to}, event);
             return;
         case EventKind::PeerBytes:
+            if (commands_ != nullptr && arrives_for_commands(event)) return;
             arrive({bytes_flights_[event.subject].from, bytes_flights_[event.subject].to}, event);
             return;
         case EventKind::PeerPart:
@@ -140,7 +142,7 @@ ServerId World::server_of_next_event() {
         case EventKind::PeerMessage:
             return nodes_[peer_flights_[next.subject].to]->id();
         case EventKind::PeerBytes:
-            return nodes_[bytes_flights_[next.subject].to]->id();
+            return server_at(bytes_flights_[next.subject].to);
         case EventKind::PeerPart:
             return nodes_[slow_flights_[next.subject].direction.to]->id();
         case EventKind::ClientRequest:
@@ -223,7 +225,7 @@ void World::hold(Network::Direction direction, const QueuedEvent& event) {
                                  : nullptr;
     const Node& node = *nodes_[direction.to];
     if (tracing()) {
-        trace({TraceKind::Lost, node.id(), nodes_[direction.from]->id()},
+        trace({TraceKind::Lost, node.id(), server_at(direction.from)},
               fmt::format("{} is held back", message != nullptr ? name_of(*message) : "a message"));
     }
     const uint64_t bits = chance_.draw(ChanceKind::HeldFor, direction.to, counts_.deliveries);
@@ -540,7 +542,8 @@ void World::start_all() {
 void World::start(uint32_t position) {
     Node& node = *nodes_[position];
     if (node.marked_for_crash()) crash(position);
-    if (node.running()) return;
+    if (node.running() || standing(position) != Standing::Member) return;
+    if (commands_ != nullptr) commands_->release(position);
     digest_.add(position);
     if (tracing()) trace({TraceKind::Fault, node.id(), {}}, "starts");
     give(node, TraceKind::Fault, {}, [] { return "starts from its disk"; });
@@ -684,9 +687,6 @@ void World::trace_fault(const Node& node, FaultKind kind, const char* what) {
 void World::note_lost(Network::Direction direction, const char* what) {
     network_.on_lost(direction);
     if (trace_ == nullptr) return;
-    const auto server_at = [&](uint32_t endpoint) {
-        return endpoint < servers() ? nodes_[endpoint]->id() : ServerId();
-    };
     trace({TraceKind::Lost, server_at(direction.to), server_at(direction.from)},
           std::string(what) + " is lost");
 }

@@ -26,12 +26,14 @@
 #include "sim/record/trace.h"
 #include "sim/world/conditions.h"
 #include "sim/world/held_messages.h"
+#include "sim/world/log_watch.h"
 #include "sim/world/member_history.h"
 #include "sim/world/node.h"
 #include "sim/world/pair_coverage.h"
 
 namespace wavetank {
 
+class CommandRunner;
 struct DiskCommand;
 
 // The clients' side: receives replies and the timers that it requested. Positions of clients count
@@ -233,6 +235,22 @@ class World {
     // cut or clogged, or another configuration is in force or committed.
     uint64_t condition_version() const { return condition_version_ + network_.version(); }
 
+    // --- For the servers of an executable ---
+    // Null for other servers. Set it before any server starts, and to null before it is destroyed.
+    void set_commands(CommandRunner* commands);
+    CommandRunner* commands() { return commands_; }
+    // An executable does not show its members, so the steps say who they are. Only a member starts.
+    enum class Standing : uint8_t { Member, Outside, WithoutDisk };
+    Standing standing(uint32_t position) const {
+        return standings_.empty() ? Standing::Member : standings_[position];
+    }
+    void set_standing(uint32_t position, Standing standing);
+    // One of the two is the id zero, which stands for the machine of the commands.
+    void send_for_commands(ServerId from, ServerId to, std::string_view message);
+    uint64_t messages_of_commands() const { return messages_of_commands_; }
+    LogWatch& logs() { return logs_; }
+    const LogWatch& logs() const { return logs_; }
+
     // --- Digest and trace ---
     void note(uint64_t word) { digest_.add(word); }
     bool tracing() const { return trace_ != nullptr; }
@@ -291,6 +309,13 @@ class World {
     static constexpr ClientId kOperator{};  // for all operators; clients begin with 1
 
     void handle(const QueuedEvent& event);
+    // Zero for the endpoint of a client.
+    ServerId server_at(uint32_t endpoint) const {
+        return endpoint < servers() ? nodes_[endpoint]->id() : ServerId();
+    }
+    void launch_bytes(BytesFlight flight);
+    // False if it is for a server.
+    WAVETANK_OUTLINE bool arrives_for_commands(const QueuedEvent& event);
     WAVETANK_OUTLINE void deliver_bytes(Node& node, uint32_t number);
     WAVETANK_OUTLINE void deliver_request(Node& node, const ClientRequest& request);
     WAVETANK_OUTLINE void deliver_reply(const QueuedEvent& event);
@@ -382,6 +407,10 @@ class World {
     Reached reached_;
     Requirements requirements_;
     PairCoverage pair_coverage_;
+    CommandRunner* commands_ = nullptr;
+    std::vector<Standing> standings_;  // by position; empty without `commands_`
+    uint64_t messages_of_commands_ = 0;
+    LogWatch logs_;
     const Node* given_to_ = nullptr;  // the input of the present event
 };
 

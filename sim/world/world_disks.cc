@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "sim/disk/node_disk.h"
+#include "sim/world/command_runner.h"
 #include "sim/world/world.h"
 
 namespace wavetank {
@@ -16,6 +17,10 @@ std::optional<Error> World::change_disk(uint32_t position, const DiskChange& cha
     if (facts_of(change.kind).needs_stop) crash(position);
     if (change.kind == DiskChangeKind::Lose && tracing()) {
         trace_fault(*nodes_[position], FaultKind::Disk, "has lost its disk");
+    }
+    if (change.kind == DiskChangeKind::Lose && commands_ != nullptr) {
+        commands_->release(position);
+        if (standing(position) == Standing::Member) set_standing(position, Standing::WithoutDisk);
     }
     if (change.kind == DiskChangeKind::Restore) reached_ = {};
     const bool clone = change.kind == DiskChangeKind::Clone;

@@ -24,7 +24,12 @@ void World::send_bytes(uint32_t from, ServerId to, std::string_view message, std
         observer_->on_library_send(nodes_[from]->id(), to, name);
     if (watcher_ != nullptr && !only_acknowledges) watcher_->on_send(direction, message.size());
     if (!held_.empty()) release_held(from, nullptr);
-    const uint64_t bytes = kMessageHeadBytes + message.size();
+    launch_bytes({from, direction.to, name, std::string(message), std::move(words)});
+}
+
+void World::launch_bytes(BytesFlight flight) {
+    const Network::Direction direction{flight.from, flight.to};
+    const uint64_t bytes = kMessageHeadBytes + flight.message.size();
     const auto arrivals = network_.transit(direction, now_, [bytes] { return bytes; });
     if (arrivals.count == 0) note_lost(direction, "a message");
     for (uint32_t copy = 0; copy < arrivals.count; ++copy) {
@@ -34,8 +39,8 @@ void World::send_bytes(uint32_t from, ServerId to, std::string_view message, std
             continue;
         }
         const uint32_t number = bytes_flights_.take();
-        bytes_flights_[number] = {from, direction.to, name, std::string(message), words};
-        library_traffic_ += {1, message.size()};
+        bytes_flights_[number] = copy + 1 < arrivals.count ? flight : std::exchange(flight, {});
+        library_traffic_ += {1, bytes - kMessageHeadBytes};
         push(arrivals.at[copy], {EventKind::PeerBytes, number, 0});
     }
 }
@@ -44,15 +49,17 @@ void World::deliver_bytes(Node& node, uint32_t number) {
     const BytesFlight& flight = bytes_flights_[number];
     CHECK(library_traffic_.messages > 0);
     if (node.processor() == nullptr) CHECK(!network_.is_cut({flight.from, flight.to}));
-    const ServerId sender = nodes_[flight.from]->id();
-    if (tracing()) {
+    const ServerId sender = server_at(flight.from);  // zero for a command
+    if (tracing() && sender) {
         trace({TraceKind::Deliver, node.id(), sender},
               flight.words.empty() ? fmt::format("a message of {} bytes", flight.message.size())
                                    : flight.words);
     }
-    if (observer_ != nullptr) observer_->on_library_arrival(node.id(), sender, flight.name);
+    if (observer_ != nullptr && sender)
+        observer_->on_library_arrival(node.id(), sender, flight.name);
     library_traffic_ -= {1, flight.message.size()};
     give(node, TraceKind::Deliver, sender, [&] {
+        if (!sender) return std::string("receives data from a command");
         return fmt::format("receives from server {}: {}", sender.value(),
                            flight.words.empty() ? words_of_bytes(flight.message) : flight.words);
     });

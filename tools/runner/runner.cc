@@ -510,6 +510,10 @@ std::vector<std::pair<std::string, std::string>> options_of(const SystemSetup& s
         add("--client-exec", executable.client_command);
         for (const std::string& each : executable.http) add("--http", each);
         for (const std::string& each : executable.status) add("--status", each);
+        for (const auto& [name, commands] : kOwnCommands) {
+            for (const std::string& each : executable.*commands)
+                options.emplace_back(std::string("--") + name, each);
+        }
     }
     for (const std::string& each : executable.folders) add("--read", each);
     return options;

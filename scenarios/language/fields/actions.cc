@@ -56,6 +56,7 @@ const std::vector<NamedAction>& all_actions() {
         {"backup", "make a backup", MakeBackup{}},
         {"restore_backup", "restore the backup into a new cluster", RestoreBackup{}},
         {"recover", "make a new cluster of {target} alone", Recover{}},
+        {"run", "run a command", RunCommand{}},
         {"invoke", "invoke extra operations", Invoke{}},
         {"stop_clients", "stop the clients", RunClients{false}},
         {"start_clients", "let the clients go on", RunClients{true}},
@@ -211,6 +212,15 @@ inline void check_fields(const Block& block, Recover* recover) {
                      (counted && target.count == 1) ||
                      (target.kind == TargetKind::Servers && target.servers.size() <= 1);
     if (!one) block.error("target", "recover needs one server, such as target { servers: 1 }");
+}
+
+inline void check_fields(const Block& block, RunCommand* run) {
+    const std::string role = block.chosen("role");
+    if (role.empty()) {
+        block.missing("run has no command; add setup, workload, fault or check");
+    } else if (run->command().empty()) {
+        block.error(role.c_str(), fmt::format("{} is empty; give a command", role));
+    }
 }
 
 inline void check_fields(const Block& block, Choose* choose) {

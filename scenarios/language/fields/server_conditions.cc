@@ -71,7 +71,8 @@ void read_server_condition(const Block& block, Expect* expect) {
         if (!std::ranges::is_sorted(question.terms))
             block.error("log", "the terms of a log may only stay or rise");
     } else if (fact.empty()) {
-        block.missing("server asks nothing; add is, is_not, follows, term, commit, entry or log");
+        block.missing(
+            "server asks nothing; add is, is_not, follows, term, commit, entry, log or logs");
     } else if (fact == "entry") {
         question.kind = QuestionKind::HasEntry;
         const Block entry = block.child("entry");
@@ -80,6 +81,9 @@ void read_server_condition(const Block& block, Expect* expect) {
     } else if (fact == "is" || fact == "is_not") {
         question.kind = fact == "is" ? QuestionKind::Is : QuestionKind::IsNot;
         block.read(fact.c_str(), &question.state);
+    } else if (fact == "logs") {
+        question.kind = QuestionKind::Logged;
+        block.read("logs", &question.key);
     } else if (fact == "follows") {
         question.kind = QuestionKind::Follows;
         read_asked_servers(block, "follows", &question.leader);
@@ -91,6 +95,12 @@ void read_server_condition(const Block& block, Expect* expect) {
         expect->metric = fact == "term" ? Metric::HighestTerm : Metric::Commit;
         read_limits(block.child(fact.c_str()), fact, expect);
     }
+}
+
+void read_logs_condition(const Block& block, Expect* expect) {
+    ServerQuestion& question = expect->of.emplace(QuestionKind::Logged);
+    block.read("logs", &question.key);
+    question.target = {.kind = TargetKind::LastToLog, .logged = question.key};
 }
 
 void read_key_condition(const Block& block, Expect* expect) {
@@ -108,9 +118,15 @@ void read_key_condition(const Block& block, Expect* expect) {
 void print_server_question(const Expect& expect, TextTree* condition) {
     const ServerQuestion& question = expect.of.value();
     if (question.is_about_key()) return condition->add("key", print_key_condition(question));
+    const bool is_logged = question.kind == QuestionKind::Logged;
+    if (is_logged &&
+        question.target == Target{.kind = TargetKind::LastToLog, .logged = question.key})
+        return condition->add("logs", question.key);
     TextTree block;
     print_value(&block, "target", question.target);
-    if (question.kind == QuestionKind::Follows) {
+    if (is_logged) {
+        block.add("logs", question.key);
+    } else if (question.kind == QuestionKind::Follows) {
         print_value(&block, "follows", question.leader);
     } else if (question.kind == QuestionKind::HasLog) {
         block.add("log", question.terms);

@@ -15,6 +15,8 @@ void print_limits(const Expect& expect, TextTree* block);
 
 // These read such a block, and set `expect->of`.
 void read_server_condition(const Block& block, Expect* expect);
+// `block` is the condition with the field `logs`.
+void read_logs_condition(const Block& block, Expect* expect);
 void read_key_condition(const Block& block, Expect* expect);
 
 // Adds one of the two blocks to the condition. Requires expect.of.

@@ -200,6 +200,8 @@ class Timeline {
         if (action == "mark") marks_.insert({"", std::get<Mark>(step.action.value()).name});
         if (action == "measure")
             check_measure(block.child("measure"), std::get<MeasureFigure>(step.action.value()));
+        if (action == "run" && block.child("run").has("restores"))
+            check_mark_name(block.child("run"), "restores");
         if (action == "expect") check_mark(block.child("expect"));
         if (action == "always") {
             const Block always = block.child("always");
@@ -316,17 +318,17 @@ class Timeline {
                         "an earlier step measures another kind of value under this name; take "
                         "another name");
         }
-        if (!measure.question) return check_since(block);
+        if (!measure.question) return check_mark_name(block, "since");
         check_mark(measure.is_share ? block.child("holds") : block);
     }
 
-    void check_since(const Block& measure) {
+    void check_mark_name(const Block& action, const char* field) {
         std::string since;
-        measure.read("since", &since);
+        action.read(field, &since);
         if (marks_.contains(since)) return;
-        measure.error("since",
-                      fmt::format("no step before has this mark; add a step {{ mark {{{}}} }}",
-                                  since.empty() ? "" : " name: " + in_quotes(since) + " "));
+        action.error(field,
+                     fmt::format("no step before has this mark; add a step {{ mark {{{}}} }}",
+                                 since.empty() ? "" : " name: " + in_quotes(since) + " "));
     }
 
     void repeat(const Block& block, const Written& written, std::vector<Step>* steps) {
@@ -405,6 +407,7 @@ void read_fields(const Block& block, Expect* expect) {
             *expect = {.metric = metric, .max = static_cast<uint64_t>(outage.nanos)};
     }
     if (question == "server") read_server_condition(block.child("server"), expect);
+    if (question == "logs") read_logs_condition(block, expect);
     if (question == "key") read_key_condition(block.child("key"), expect);
     for (const char* field : {"min", "max"}) {
         if (!block.has(field) || question == "metric") continue;
@@ -432,7 +435,8 @@ void read_since_mark(const Block& block, Expect* expect) {
     if (expect->since_mark && !expect->parts.empty()) {
         block.error("since_mark",
                     "since_mark belongs to a single question; move it into that block");
-    } else if (expect->since_mark && !facts_of(expect->metric).counts_up) {
+    } else if (expect->since_mark && !facts_of(expect->metric).counts_up &&
+               !(expect->of && expect->of->kind == ServerQuestion::Kind::Logged)) {
         block.error("since_mark",
                     fmt::format("since_mark makes no sense for this question; it is for what "
                                 "counts up: {}",

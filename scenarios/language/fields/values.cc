@@ -210,6 +210,10 @@ void read_value(const Block& parent, const char* field, Target* target) {
                         field));
         return;
     }
+    if (role == "last_to_log") {
+        target->kind = TargetKind::LastToLog;
+        block.read("last_to_log", &target->logged);
+    }
     for (const TargetRole& known : kTargetRoles) {
         if (role != known.name) continue;
         target->kind = known.kind;
@@ -224,6 +228,7 @@ void read_value(const Block& parent, const char* field, Target* target) {
 void print_value(TextTree* tree, const char* field, const Target& target) {
     TextTree block;
     if (target.kind == TargetKind::Servers) block.add("servers", target.servers);
+    if (target.kind == TargetKind::LastToLog) block.add("last_to_log", target.logged);
     for (const TargetRole& role : kTargetRoles) {
         if (role.kind != target.kind) continue;
         if (role.counted) {

@@ -68,6 +68,11 @@ void RecoveryCheck::poll() {
     while (phase_done()) {
         if (!begin_next_phase()) return parts_.on_end(std::nullopt);
     }
+    if (phase_ == Phase::Workloads) {
+        began_ = world_.now();
+        return parts_.agenda.at(began_ + std::max(kPoll, failover_time(setup_) / 20),
+                                [this] { poll(); });
+    }
     if (phase_ == Phase::CatchUp && only_clients_are_late()) {
         enter(Phase::Resend, limits_.caught_up_within, setup_.liveness.caught_up_within);
         entered_ = began_ + setup_.workload.request_timeout;
@@ -153,6 +158,10 @@ bool RecoveryCheck::only_clients_are_late() const {
 }
 
 bool RecoveryCheck::phase_done() {
+    if (phase_ == Phase::Workloads) return parts_.have_workloads_ended();
+    // Without clients, only a leader can be seen.
+    if (!can_.serves_clients)
+        return phase_ != Phase::Leader || !can_.shows_state || current_leader(world_).has_value();
     switch (phase_) {
         case Phase::Majority:
             return majority_phase_done();
@@ -186,6 +195,7 @@ bool RecoveryCheck::phase_done() {
             return parts_.requests.done();
         case Phase::Upgrade:
             return world_.now() >= began_;
+        case Phase::Workloads:
         case Phase::CatchUp:
         case Phase::Resend:
         case Phase::Rest:
@@ -235,6 +245,9 @@ bool RecoveryCheck::begin_next_phase() {
                   given.commit_within);
             return true;
         case Phase::ReadBack:
+            phase_ = Phase::Workloads;
+            return true;
+        case Phase::Workloads:
             enter(Phase::CatchUp, limits_.caught_up_within, given.caught_up_within);
             // Otherwise the disks have told who is a member, even if all servers were down.
             if (!can_.shows_core) faults_.start_members();
@@ -314,8 +327,11 @@ void RecoveryCheck::list_checks(Checks& checks) const {
         checks.made_if(bare_majority_skipped_.empty(), "the service of a bare majority",
                        bare_majority_skipped_);
     }
-    if (!can_.shows_indexes)
+    if (!can_.serves_clients) {
+        checks.skipped("that the servers serve again and catch up", "there are no clients");
+    } else if (!can_.shows_indexes) {
         checks.skipped("that every server catches up", "the servers do not show their indexes");
+    }
     const char* why = why_no_admin_requests();
     if (why == nullptr || *why == '\0') return;
     const CheckReason reason = can_.completes_admin_requests ? CheckReason::Other

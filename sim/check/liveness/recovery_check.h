@@ -52,7 +52,8 @@ class RecoveryCheck {
         const Findings& findings;
         // Called when the members are equal, before the requests of the last phases.
         std::function<void()> on_caught_up;
-        std::function<void()> on_upgrade;  // called before each restart
+        std::function<void()> on_upgrade;            // called before each restart
+        std::function<bool()> have_workloads_ended;  // the user's own; it tells them to end
         // Called once; without a stall if the cluster has recovered.
         std::function<void(std::optional<Stall>)> on_end;
     };
@@ -74,16 +75,17 @@ class RecoveryCheck {
 
  private:
     enum class Phase : uint8_t {
-        Majority,  // a bare majority must serve a client, with LivenessSetup::bare_majority_first
-        Leader,    // then a leader must be elected
-        Commit,    // then an operation answered, and a joint configuration left
-        ReadBack,  // then all keys read, with WorkloadSetup::new_keys_every
-        CatchUp,   // then all members equal, also replaced ones
-        Resend,    // the same again, if only a client that must send its request again is late
-        Service,   // then each kind of request answered
-        Operator,  // then the operator's requests must succeed
-        Rest,      // then all members equal again
-        Upgrade,   // a member has restarted with the new library, and the clients run
+        Majority,   // a bare majority must serve a client, with LivenessSetup::bare_majority_first
+        Leader,     // then a leader must be elected
+        Commit,     // then an operation answered, and a joint configuration left
+        ReadBack,   // then all keys read, with WorkloadSetup::new_keys_every
+        Workloads,  // then the user's workloads end, which has a time limit of its own
+        CatchUp,    // then all members equal, also replaced ones
+        Resend,     // the same again, if only a client that must send its request again is late
+        Service,    // then each kind of request answered
+        Operator,   // then the operator's requests must succeed
+        Rest,       // then all members equal again
+        Upgrade,    // a member has restarted with the new library, and the clients run
     };
     // False if it is not due, or cannot be tested.
     bool begin_bare_majority();

@@ -117,8 +117,8 @@ Result<std::vector<std::string>> split_command(std::string_view command) {
         }
         if (quote == 0 && !is_in_word && (is_among(c, "|&;<>") || (c == '2' && next == '>'))) {
             return Error{
-                "no shell runs it, so it can have no |, &, ; or redirection; write a script that "
-                "ends in exec"};
+                "no shell runs it, so it can have no |, &, ; or redirection; write a script, or "
+                "use sh -c '...'"};
         }
         if (!std::exchange(is_in_word, true)) words.emplace_back();
         if (c == '\\' && next != '\0' &&
@@ -188,6 +188,12 @@ Result<CommandLine> command_line_of(std::string_view command, const wt_host& hos
             if (word != name + "ext4")
                 return Error{fmt::format("'{}': the only value is ext4", word)};
             line.relies_on_ext4 = true;
+            continue;
+        }
+        if (name == "WAVETANK_ON=") {
+            if (word != name + "server" && word != name + "disk")
+                return Error{fmt::format("'{}': the values are server and disk", word)};
+            line.place = word.ends_with("disk") ? CommandPlace::Disk : CommandPlace::Server;
             continue;
         }
         std::erase_if(line.environment, [&](const auto& each) { return each.starts_with(name); });

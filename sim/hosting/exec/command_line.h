@@ -24,11 +24,15 @@ Result<std::vector<std::string>> split_command(std::string_view command);
 // `host`, and none of its functions.
 Result<std::string> with_placeholders(std::string_view text, const wt_host& host);
 
+// Where one of the user's own commands runs: its leading word WAVETANK_ON.
+enum class CommandPlace : uint8_t { Apart, Server, Disk };
+
 struct CommandLine {
     std::vector<std::string> words;        // not empty
     std::vector<std::string> environment;  // NAME=value
     bool relies_on_ext4 = false;           // it begins with WAVETANK_FILE_SYSTEM=ext4
     MachineSettings machine = {};
+    CommandPlace place = CommandPlace::Apart;
 };
 // Other leading words NAME=value go to the environment, and ./ becomes the project's folder.
 Result<CommandLine> command_line_of(std::string_view command, const wt_host& host);

@@ -16,15 +16,14 @@ constexpr std::string_view kDefaultClient = "line:27000";
 Result<std::unique_ptr<ClientProtocol>> protocol_named(std::string_view name,
                                                        const std::vector<std::string>& http) {
     if (name == "http") return http_protocol(http);
-    if (name != "line" && name != "etcd" && name != kMaelstromClient) {
+    if (name != "line" && name != "etcd" && name != kMaelstromClient && name != kNoClient) {
         return Error{
-            fmt::format("--client: '{}' is no protocol; give line:PORT, etcd:PORT, http:PORT or "
-                        "maelstrom. For any other "
-                        "protocol, see --client-exec",
+            fmt::format("--client: '{}' is no protocol; give line:PORT, etcd:PORT, http:PORT, "
+                        "maelstrom or none. For any other protocol, see --client-exec",
                         name)};
     }
     if (!http.empty()) return Error{"--http needs --client http:PORT"};
-    if (name == kMaelstromClient) return std::unique_ptr<ClientProtocol>();
+    if (name == kMaelstromClient || name == kNoClient) return std::unique_ptr<ClientProtocol>();
     return name == "line" ? line_protocol() : etcd_protocol();
 }
 
@@ -50,6 +49,27 @@ Result<std::vector<ReadablePath>> readable_paths(const std::vector<std::string>&
     return paths;
 }
 
+std::optional<Error> mistake_of_commands(const Executable& executable, const wt_host& numbers) {
+    std::vector<std::pair<std::string, std::string>> all = {{"exec", executable.command}};
+    if (!executable.client_command.empty())
+        all.emplace_back("client-exec", executable.client_command);
+    for (const auto& [name, commands] : kOwnCommands) {
+        for (const std::string& command : executable.*commands) all.emplace_back(name, command);
+    }
+    for (const auto& [option, command] : all) {
+        const Result<CommandLine> line = command_line_of(command, numbers);
+        if (!line.ok()) return Error{fmt::format("--{}: {}", option, line.error().message)};
+        if (option != "exec" && line.value().machine.date) {
+            return Error{fmt::format(
+                "--{}: the date belongs at the beginning of the server's command", option)};
+        }
+        if (option.ends_with("exec") && line.value().place != CommandPlace::Apart)
+            return Error{
+                fmt::format("--{}: it runs on its server anyway; remove WAVETANK_ON", option)};
+    }
+    return std::nullopt;
+}
+
 }  // namespace
 
 Result<ExecutablePlan> plan_of(const Executable& executable) {
@@ -64,25 +84,22 @@ Result<ExecutablePlan> plan_of(const Executable& executable) {
         .client_command = executable.client_command,
         .port = std::string(client.substr(std::min(name.size() + 1, client.size()))),
         .protocol = std::move(protocol.value()),
+        .is_maelstrom = name == kMaelstromClient,
         .status = {},
         .readable = std::move(readable.value())};
     wt_host first{};
     first.id = first.servers = 1;
     if (plan.protocol) {
         if (const Result<uint16_t> port = port_of(plan, first); !port.ok()) return port.error();
+    } else if (!plan.is_maelstrom) {
+        if (client != kNoClient) return Error{"--client: none has no port"};
     } else {
         if (!plan.port.empty() && plan.port != "n0" && plan.port != "n1")
             return Error{"--client: it is maelstrom, maelstrom:n0 or maelstrom:n1"};
         if (!plan.client_command.empty()) return Error{"--client-exec is not for a Maelstrom node"};
         plan.first_node = plan.port == "n1" ? 1 : 0;
     }
-    if (const auto line = command_line_of(plan.command, first); !line.ok())
-        return Error{"--exec: " + line.error().message};
-    if (const auto line = command_line_of(plan.client_command, first);
-        !line.ok() && !plan.client_command.empty())
-        return Error{"--client-exec: " + line.error().message};
-    if (date_of_command(plan.client_command))
-        return Error{"--client-exec: the date belongs at the beginning of the server's command"};
+    if (const std::optional<Error> error = mistake_of_commands(executable, first)) return *error;
     for (const std::string& text : executable.status) {
         Result<TextPattern> pattern = status_pattern(text);
         if (!pattern.ok())

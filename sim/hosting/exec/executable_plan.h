@@ -20,8 +20,9 @@ struct ExecutablePlan {
     std::string client_command;  // empty: none
     std::string port;
 
-    std::unique_ptr<ClientProtocol> protocol;  // null: it is a node of Maelstrom
-    uint32_t first_node = 0;                   // the number in the name of Maelstrom's first node
+    std::unique_ptr<ClientProtocol> protocol;  // null: it has no clients, or is a node of Maelstrom
+    bool is_maelstrom = false;
+    uint32_t first_node = 0;  // the number in the name of Maelstrom's first node
     std::vector<TextPattern> status;
     std::vector<ReadablePath> readable;
 };

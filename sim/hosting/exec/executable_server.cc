@@ -12,7 +12,7 @@
 #include "core/base/check.h"
 #include "core/base/text.h"
 #include "sim/hosting/exec/client_connections.h"
-#include "sim/hosting/exec/command_line.h"
+#include "sim/hosting/exec/command_machines.h"
 #include "sim/hosting/exec/run_exit.h"
 #include "sim/hosting/last_event_mark.h"
 #include "sim/hosting/library/start_delay.h"
@@ -22,9 +22,6 @@ namespace wavetank {
 namespace {
 
 constexpr std::size_t kShownLineBytesMax = 400;
-constexpr std::size_t kEarlierLinesKept = 12;
-// A runtime prints the reason of a crash first, and then perhaps a stack for each thread.
-constexpr std::size_t kLinesKeptMax = kEarlierLinesKept + 200;
 // After that many, an answer that was not understood explains no lack of progress. One is too few,
 // because the recovery tries a small write between two attempts of a large one.
 constexpr int kDoneInARowMin = 4;
@@ -37,25 +34,43 @@ std::string shown_answer(std::string_view text) {
     return shown;
 }
 
+class NoLink final : public ServerLink {
+    bool ask(uint64_t, const wt_operation&) override { return false; }
+    bool exchange() override { return false; }
+};
+
 }  // namespace
 
 ExecutableServer::ExecutableServer(FullHost* host, ExecutableRun& run, const std::string& command)
     : host_(host), run_(run), status_(run.plan.status, host->id, host->servers, run.printed) {
     read_wall_clock();
-    server_.start(command);
-    if (!run.plan.client_command.empty()) client_.start(run.plan.client_command);
+    const auto other = run.other_commands.find(host->id);
+    start(server_, other != run.other_commands.end() ? other->second : command);
+    if (!run.plan.client_command.empty()) start(client_, run.plan.client_command);
     // The processes first run in an event, where they can also stop.
     wt_wake_at(host_, wt_now(host_));
 }
 
+// Maelstrom starts its nodes in the current directory.
+void ExecutableServer::start(SealedProgram& program, const std::string& command) {
+    const bool is_maelstrom = run_.plan.is_maelstrom;
+    const uint64_t seed = draw();
+    program.start(command, *host_,
+                  {.working_folder = std::string(is_maelstrom ? kProjectFolder : kDiskFolder),
+                   .seed = seed,
+                   .has_input = is_maelstrom,
+                   .start_delay = StartDelay::of(host_->id, host_->run_random, seed).sum()});
+}
+
 std::unique_ptr<ServerLink> ExecutableServer::make_link() {
     const ServerLink::OnAnswer answered = std::bind_front(&ExecutableServer::on_answer, this);
-    if (!run_.plan.protocol) {
+    if (run_.plan.is_maelstrom) {
         const auto write = [this](std::string_view bytes) { server_.process->write_input(bytes); };
         return std::make_unique<MaelstromNode>(
             MaelstromNode::Parts{host_, run_.maelstrom, run_.plan.first_node, write, answered,
                                  [this] { note_message(); }});
     }
+    if (!run_.plan.protocol) return std::make_unique<NoLink>();
     const Result<uint16_t> port = port_of(run_.plan, *host_);
     if (!port.ok()) exit_as_unknown(port.error().message);
     if (host_->id == 1) run_.facts.client_port = port.value();
@@ -67,13 +82,18 @@ std::unique_ptr<ServerLink> ExecutableServer::make_link() {
 ExecutableServer::~ExecutableServer() {
     if (host_->id == 1) run_.facts.last_lines = server_.last_lines();
     if (run_.last_to_answer == host_->id) run_.last_to_answer = 0;
+    if (run_.machines == nullptr) return;
+    const std::string deed = "ends with the crash of its machine";
+    commands_.interrupt(deed);
+    for (const CommandRunner::Order& order : run_.machines->take_orders(ServerId(host_->id)))
+        order.on_end({CommandEnd::Kind::Interrupted, deed});
 }
 
 // A fault may have stepped it since the last event.
 void ExecutableServer::read_wall_clock() {
     timespec wall{};
     ProcessHost::Call call{SYS_clock_gettime, {CLOCK_REALTIME, reinterpret_cast<long>(&wall)}};
-    CHECK(server_.call(call) == 0);
+    CHECK(this->call(call) == 0);
     wall_ahead_ = seconds(wall.tv_sec) + nanoseconds(wall.tv_nsec - wt_now(host_));
 }
 
@@ -82,16 +102,20 @@ void ExecutableServer::go_on() {
     read_wall_clock();
     server_.forget_old_lines();
     client_.forget_old_lines();
+    for (CommandRunner::Order& order : run_.machines->take_orders(ServerId(host_->id)))
+        commands_.start(std::move(order));
     for (bool has_moved = true; has_moved;) {
         server_.run();
         has_moved = client_.run();
+        has_moved |= commands_.run();
         has_moved |= link_->exchange();
     }
     run_.facts.states[host_->id] = status_.state();
     run_.facts.states[host_->id].last = status_.log().last_index();
     run_.facts.has_entry_lines = run_.printed.entry;
-    Instant next = Instant::never();
-    for (const Program* program : {&server_, &client_}) {
+    Instant next = commands_.next_timer();
+    for (const SealedProgram* program :
+         std::initializer_list<const SealedProgram*>{&server_, &client_}) {
         if (!program->process) continue;
         if (program->process->end()) return on_end(*program);
         next = std::min(next, program->process->next_timer());
@@ -165,7 +189,7 @@ void ExecutableServer::on_answer(uint64_t request, int kind, const ServerAnswer&
             run_.kinds_not_understood.erase(unclear);
         run_.last_to_answer = host_->id;
         // A node of Maelstrom may answer what others pass on to it, and never send them anything.
-        if (!run_.plan.protocol && !run_.facts.senders.empty()) note_message();
+        if (run_.plan.is_maelstrom && !run_.facts.senders.empty()) note_message();
         return wt_reply(host_, request,
                         is_done ? wt_of(answer.text.data(), answer.text.size()) : wt_bytes{});
     }
@@ -197,14 +221,14 @@ void ExecutableServer::on_value(const ServerAnswer& answer) {
     }
 }
 
-void ExecutableServer::note_open_port(long socket, bool of_server) {
+void ExecutableServer::note_open_port(long socket) {
     sockaddr_in6 address{};  // that of IPv4 has its port at the same place
     socklen_t size = sizeof address;
     ProcessHost::Call call{
         SYS_getsockname, {socket, reinterpret_cast<long>(&address), reinterpret_cast<long>(&size)}};
-    if (server_.call(call) != 0 || address.sin6_family == AF_UNIX) return;
+    if (this->call(call) != 0 || address.sin6_family == AF_UNIX) return;
     run_.facts.open_ports.insert(ntohs(address.sin6_port));
-    if (!of_server) run_.facts.ports_of_client_program.insert(ntohs(address.sin6_port));
+    if (!is_call_of_server_) run_.facts.ports_of_client_program.insert(ntohs(address.sin6_port));
 }
 
 // The descriptor may be anything. Another server has an address in 10.0.0.0/8, which IPv6 maps to
@@ -219,12 +243,12 @@ void ExecutableServer::note_sent_data(long descriptor) {
     ProcessHost::Call call{
         SYS_getpeername,
         {descriptor, reinterpret_cast<long>(&peer), reinterpret_cast<long>(&size)}};
-    if (server_.call(call) != 0 || peer.v4.sin_family == AF_UNIX) return;
+    if (this->call(call) != 0 || peer.v4.sin_family == AF_UNIX) return;
     const uint32_t address = ntohl(peer.v4.sin_family == AF_INET ? peer.v4.sin_addr.s_addr
                                                                  : peer.v6.sin6_addr.s6_addr32[3]);
     if (address >> 24 != 10) {
         has_written_to_loopback_ = true;
-    } else if ((address & 0xffffff) != host_->id) {
+    } else if (const uint32_t id = address & 0xffffff; id != host_->id && id != kCommandMachine) {
         note_message();
     }
 }
@@ -238,110 +262,74 @@ void ExecutableServer::note_message() {
     run_.facts.senders.insert(host_->id);
 }
 
-void ExecutableServer::on_end(const Program& program) {
+void ExecutableServer::on_end(const SealedProgram& program) {
     const SealedEnd& end = *program.process->end();
     const std::string words = program.name() + " " + end.deed;
     const bool is_own = end.kind == SealedEnd::Kind::Exit || end.kind == SealedEnd::Kind::Signal;
     if (!is_own) exit_as_unknown(words, program.last_lines());
-    if (has_disk_error_) {
-        has_stopped_ = true;
-        wt_log(host_, fmt::format("[{} after an error of its disk]", end.deed).c_str());
-        server_.process.reset();
-        client_.process.reset();
+    World& world = run_.machines->world();
+    const uint32_t position = host_->id - 1;
+    if (has_disk_error_ || world.node(position).goes_on_after_error()) {
+        stop(end.deed + " after an error of its disk");
         return wt_stop(host_);
     }
-    if (program.may_lack_feature()) {
-        exit_as_unknown(fmt::format("{} asks for {}, which is not simulated, and then {}",
-                                    program.name(), end.refused, end.deed),
-                        program.last_lines());
+    if (world.standing(position) == World::Standing::Outside) {
+        stop(end.deed + " after its removal");
+        return run_.machines->agenda().at(world.now(), [&world, position] {
+            if (world.node(position).running())
+                world.node(position).set_crash_cause(CrashCause::Kill);
+            world.crash(position);
+        });
     }
+    if (const std::string lack = program.lack_of_feature(); !lack.empty())
+        exit_as_unknown(program.name() + " " + lack, program.last_lines());
     if (&program == &client_) exit_as_unknown(words, program.last_lines());
     const int status = end.kind == SealedEnd::Kind::Exit ? W_EXITCODE(end.code, 0) : end.code;
     exit_as_failure(kCrashRule, fmt::format("{} {}", status, words),
                     end.survived_lines + std::string(kLastEventMark) + end.last_lines);
 }
 
-// --- Program ---
-
-Instant ExecutableServer::Program::now() {
-    return Instant{wt_now(owner_.host_)};
+void ExecutableServer::stop(const std::string& why) {
+    has_stopped_ = true;
+    log("[" + why + "]");
+    server_.process.reset();
+    client_.process.reset();
 }
 
-Duration ExecutableServer::Program::wall_ahead() {
-    return owner_.wall_ahead_;
-}
+// --- The calls and lines of its programs ---
 
-long ExecutableServer::Program::call(Call& call) {
+long ExecutableServer::call(ProcessHost::Call& call) {
     wt_system_call asked{call.number, {}, call.token, 0, 0, ""};
     std::ranges::copy(call.arguments, asked.arguments);
-    const long result = owner_.host_->system_call(owner_.host_, &asked);
-    if (result == WT_CALL_NOT_SIMULATED) call.deed = asked.deed;
-    owner_.has_disk_error_ |= result == -EIO || result == -ENOSPC;
-    if (call.number == SYS_listen && result == 0 && owner_.host_->id == 1)
-        owner_.note_open_port(call.arguments[0], is_server_);
-    if (is_server_ && result > 0 && std::ranges::contains(kSendingCalls, call.number))
+    const long result = host_->system_call(host_, &asked);
+    if (asked.deed[0] != '\0') call.deed = asked.deed;
+    has_disk_error_ |= result == -EIO || result == -ENOSPC;
+    if (call.number == SYS_listen && result == 0 && host_->id == 1)
+        note_open_port(call.arguments[0]);
+    return result;
+}
+
+ExecutableServer::ServerProgram::ServerProgram(ExecutableServer& owner)
+    : SealedProgram(owner, owner.run_,
+                    {fmt::format("server {}", owner.host_->id), "", ServerId(owner.host_->id)}),
+      owner_(owner) {}
+
+long ExecutableServer::ServerProgram::call(Call& call) {
+    owner_.is_call_of_server_ = true;
+    const long result = SealedProgram::call(call);
+    owner_.is_call_of_server_ = false;
+    if (result > 0 && std::ranges::contains(kSendingCalls, call.number))
         owner_.note_sent_data(call.arguments[0]);
     return result;
 }
 
-void ExecutableServer::Program::on_line(std::string_view line, bool is_error, Instant) {
-    if (is_server_ && !is_error && owner_.link_->take_output(line)) return;
-    std::string shown = fmt::format("{}{}", is_server_ ? "" : "[client program] ",
-                                    line.substr(0, kShownLineBytesMax));
-    wt_log(owner_.host_, shown.c_str());
-    if (lines_.size() == kLinesKeptMax) lines_.erase(lines_.end() - kEarlierLinesKept);
-    lines_.push_back(std::move(shown));
-    if (!is_server_) return;
+void ExecutableServer::ServerProgram::on_line(std::string_view line, bool is_error, Instant at) {
+    if (!is_error && owner_.link_->take_output(line)) return;
+    SealedProgram::on_line(line, is_error, at);
+    if (LogWatch& logs = owner_.run_.machines->world().logs(); !logs.is_idle())
+        logs.on_line(owner_.host_->id - 1, without_colours(line));
     if (const auto error = owner_.status_.on_line(line))
         exit_as_unknown(name() + " " + error->message);
-}
-
-void ExecutableServer::Program::on_doing_without(const std::string& feature) {
-    owner_.run_.needless_features[command_].insert(feature);
-}
-
-bool ExecutableServer::Program::may_lack_feature() const {
-    const std::string& refused = process->end()->refused;
-    return !refused.empty() && !owner_.run_.needless_features[command_].contains(refused);
-}
-
-void ExecutableServer::Program::start(const std::string& command) {
-    constexpr int kIdsOfProcess = 10'000;
-    command_ = command;
-    const uint32_t number = is_server_ ? 1 : 2;
-    CommandLine line = command_line_of(command, *owner_.host_).value();
-    // Maelstrom starts its nodes in the current directory, and they must flush their output.
-    const bool is_maelstrom = !owner_.run_.plan.protocol;
-    if (!is_maelstrom) line.environment.emplace_back("PYTHONUNBUFFERED=1");
-    const uint64_t seed = wt_random(owner_.host_);
-    auto started = SealedProcess::start(
-        *this, owner_.run_.files,
-        {.words = line.words,
-         .environment = line.environment,
-         .working_folder = std::string(is_maelstrom ? kProjectFolder : kDiskFolder),
-         .seed = seed,
-         .number = number,
-         .id = static_cast<int>(number) * kIdsOfProcess,
-         .has_input = is_maelstrom,
-         .machine = line.machine,
-         .start_delay = StartDelay::of(owner_.host_->id, owner_.host_->run_random, seed).sum()});
-    if (!started.ok())
-        exit_as_unknown(fmt::format("{} does not start: {}", name(), started.error().message));
-    process = std::move(started.value());
-}
-
-std::string ExecutableServer::Program::name() const {
-    return fmt::format("{}server {}", is_server_ ? "" : "the client program of ", owner_.host_->id);
-}
-
-std::string ExecutableServer::Program::last_lines() const {
-    std::string text;
-    for (const std::string& line : lines_) text += without_colours(line) + "\n";
-    return text;
-}
-
-void ExecutableServer::Program::forget_old_lines() {
-    while (lines_.size() > kEarlierLinesKept) lines_.pop_front();
 }
 
 }  // namespace wavetank

@@ -6,7 +6,7 @@
 
 #include "core/base/hash.h"
 #include "core/base/text.h"
-#include "sim/hosting/exec/command_line.h"
+#include "sim/hosting/exec/command_machines.h"
 #include "sim/hosting/exec/executable_server.h"
 #include "sim/hosting/exec/run_exit.h"
 #include "sim/hosting/library/system_library.h"
@@ -63,7 +63,11 @@ class ExecutableSystem final : public HostedSystem {
     ~ExecutableSystem() override;
 
     Node::MakeServer servers() const override {
-        return library_servers({.first = &first_, .later = &later_, .of_executable = run_->traits});
+        cluster_->libraries = {.first = &first_, .later = &later_, .of_executable = run_->traits};
+        return library_servers(cluster_);
+    }
+    std::unique_ptr<CommandRunner> commands(World& world, Agenda& agenda) override {
+        return std::make_unique<CommandMachines>(world, agenda, *run_, *cluster_);
     }
     std::vector<wt_check> checks() override;
     const char* doubt_about(bool Capabilities::*capability) const override;
@@ -74,6 +78,8 @@ class ExecutableSystem final : public HostedSystem {
     std::unique_ptr<ExecutableRun> run_;
     SystemLibrary first_;
     SystemLibrary later_;
+    const std::shared_ptr<LibraryServer::Cluster> cluster_ =
+        std::make_shared<LibraryServer::Cluster>();
     ExecutableFacts* facts_;
     std::string about_answers_;                // for `checks`
     std::vector<std::string> about_patterns_;  // likewise
@@ -116,7 +122,8 @@ ExecutableSystem::~ExecutableSystem() {
                                           (names("role") && seen.candidate),
                        .has_followed = has_followed,
                        .shows_votes = seen.vote,
-                       .reports = seen.report};
+                       .reports = seen.report,
+                       .asserts = run_->asserts};
     facts_->names_commit = names("commit");
 }
 

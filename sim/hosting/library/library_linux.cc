@@ -70,6 +70,13 @@ std::vector<std::string> LibraryLinux::crash(CrashCause cause) {
     return {};
 }
 
+void LibraryLinux::erase_files() {
+    CHECK(!is_up_ && !serves_host_);
+    const LinuxOptions options = files_.options();
+    std::destroy_at(&files_);
+    std::construct_at(&files_, *this, options);
+}
+
 void LibraryLinux::receive(uint32_t from, std::string_view message) {
     if (from == kCommandMachine) {  // it has no link with faults, and is no peer
         server_.has_received_ = false;

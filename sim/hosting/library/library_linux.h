@@ -43,6 +43,8 @@ class LibraryLinux final : public LinuxHost, public LinuxPort {
     void end_start();
     // Does that, too. Returns what is lost, in words.
     std::vector<std::string> crash(CrashCause cause);
+    // Requires that it is down. Its disk is then as at the beginning.
+    void erase_files();
     LinuxProcess& process() { return process_.value(); }
     const InodeRef& first_working_folder() const { return files_.first_working_folder(); }
 

@@ -205,14 +205,15 @@ std::optional<Instant> LibraryServer::last_message() const {
 }
 
 ServerFacts LibraryServer::facts_of(const wt_state& state) const {
-    return {.role = role_of(state),
-            .term = Term(state.term),
-            .commit = LogIndex(state.commit),
-            .applied = std::max(applied_, LogIndex(state.applied)),
-            .base = LogIndex(state.first == 0 ? 0 : state.first - 1),
-            .last = LogIndex(state.last),
-            .members = members_,
-            .members_index = LogIndex(state.voters_index)};
+    return {
+        .role = role_of(state),
+        .term = Term(state.term),
+        .commit = LogIndex(state.commit),
+        .applied = std::max(applied_, LogIndex(state.applied)),
+        .base = LogIndex(state.first == 0 ? 0 : state.first - 1),
+        .last = LogIndex(state.last),
+        .members = can_.runs_commands ? world_.committed_configuration().configuration : members_,
+        .members_index = LogIndex(state.voters_index)};
 }
 
 }  // namespace wavetank

@@ -105,8 +105,10 @@ LibraryServer::Host LibraryServer::make_host() {
 }
 
 Node::MakeServer library_servers(const Libraries& libraries) {
-    const auto cluster = std::make_shared<LibraryServer::Cluster>();
-    cluster->libraries = libraries;
+    return library_servers(std::make_shared<LibraryServer::Cluster>(libraries));
+}
+
+Node::MakeServer library_servers(const std::shared_ptr<LibraryServer::Cluster>& cluster) {
     return [cluster](World& world, Node& node, const Node::Setup& setup) {
         return std::make_unique<LibraryServer>(world, node, setup, cluster);
     };
@@ -126,6 +128,7 @@ LibraryServer::LibraryServer(World& world, Node& node, const Node::Setup& setup,
       files_(
           start_, disk_, linux_,
           libraries_.first->handles(WT_DISK_ERRORS) && libraries_.later->handles(WT_DISK_ERRORS)) {
+    cluster_->all.push_back(this);
     host_.server = this;
     host_.id = setup.options.id.value();
     const Configuration& of_cluster = world.committed_configuration().configuration;
@@ -208,7 +211,12 @@ std::optional<Recovered> LibraryServer::recover() {
 }
 
 std::optional<Error> LibraryServer::change_disk(const DiskChange& change, HostedServer*) {
-    disk_.change(change);
+    if (change.kind == DiskChangeKind::Lose && can_.runs_commands) {
+        linux_.erase_files();
+        if (world_.observer() != nullptr) world_.observer()->on_wiped(node_.id());
+    } else {
+        disk_.change(change);
+    }
     return std::nullopt;
 }
 
@@ -279,7 +287,12 @@ void LibraryServer::crash_machine() {
         kills_process ? linux_.last_messages() : std::vector<Tcp::Message>();
     for (const auto& [to, segments] : last) {
         const std::string bytes = LibraryMessage{true, segments}.on_network();
-        world_.send_bytes(node_.position(), ServerId(to), bytes, words_of_message(bytes), false);
+        if (to == kCommandMachine) {
+            world_.send_for_commands(node_.id(), {}, bytes);
+        } else {
+            world_.send_bytes(node_.position(), ServerId(to), bytes, words_of_message(bytes),
+                              false);
+        }
     }
     tell_losses(linux_.crash(keeps_cache ? CrashCause::Kill : CrashCause::PowerCut));
 }
@@ -326,7 +339,7 @@ void LibraryServer::pass(ServerId from, std::string_view message) {
     has_received_ = true;
     hold_ups_.on_message();
     const auto [is_tcp, own] = LibraryMessage::of(message);
-    if (is_tcp) return linux_.receive(from.value(), own);
+    if (is_tcp) return linux_.receive(from ? from.value() : kCommandMachine, own);
     // In an upgrade, only one version may use wt_send.
     if (start_.library->receive != nullptr)
         start_.library->receive(start_.server, from.value(), {own.data(), own.size()});
@@ -417,6 +430,8 @@ void LibraryServer::carry_out(Act& act) {
         const auto [is_tcp, own] = LibraryMessage::of(send->bytes);
         has_sent_ |= !is_tcp;
         if (!node_.message_leaves()) return;
+        if (send->to.value() == kCommandMachine)
+            return world_.send_for_commands(node_.id(), {}, send->bytes);
         const bool is_bare = is_tcp && has_only_acknowledgements(own);
         world_.send_bytes(node_.position(), send->to, send->bytes, words_of_message(send->bytes),
                           is_bare);

@@ -48,10 +48,15 @@ class LibraryServer final : public HostedServer {
         LibraryRequests::Shared requests = {};
         wt_hold_ups hold_ups = {};
         TcpDirectory connections = {};
+        std::vector<LibraryServer*> all = {};  // by position
     };
     LibraryServer(World& world, Node& node, const Node::Setup& setup,
                   std::shared_ptr<Cluster> cluster);
     ~LibraryServer() override;
+
+    // For the commands beside an executable.
+    wt_host& host() { return host_; }
+    LibraryLinux& machine() { return linux_; }
 
     // HostedServer
     Capabilities capabilities() const override { return can_; }
@@ -222,5 +227,8 @@ class LibraryServer final : public HostedServer {
     uint64_t term_of_last_send_ = 0;
     std::deque<std::string> last_sent_;  // a few
 };
+
+// As that of system_library.h, for a caller that keeps the cluster.
+Node::MakeServer library_servers(const std::shared_ptr<LibraryServer::Cluster>& cluster);
 
 }  // namespace wavetank

@@ -117,8 +117,8 @@ bool Trial::await_service() {
     // An attempt may take all of its time, or end at once. After the end of the run, it takes none.
     const int64_t turns_min = kTimeForFirstAnswer.nanos / setup_.workload.operation_timeout.nanos;
     constexpr uint32_t kTurnsMax = 100'000;
-    const auto has_time = [this] {
-        return simulation_.time_of_next_event() < Instant{} + kTimeForFirstAnswer;
+    const auto has_time = [this, end = simulation_.now() + kTimeForFirstAnswer] {
+        return simulation_.time_of_next_event() < end;
     };
     for (uint32_t turn = 0; turn < turns_min || (has_time() && turn < kTurnsMax); ++turn) {
         if (attempt(Write, kRounds + 1 + turn, server_for(turn))) return true;
@@ -139,9 +139,10 @@ std::string Trial::why_no_service() const {
     if (!results_[Write].not_understood.empty()) return mistake_at(Write);
     const std::string closed = fmt::format(
         "no server listens on its port; clients have tried port {} of server 1, which has opened "
-        "{}{}",
+        "{}{}{}",
         facts_.client_port, facts_.open_ports.empty() ? "none" : "",
-        fmt::join(facts_.open_ports, ", "));
+        fmt::join(facts_.open_ports, ", "),
+        executable_.client.empty() ? "; to use only your own workloads, give --client none" : "");
     const char* what = facts_.requests == 0 ? closed.c_str()
                        : facts_.refusals > 0
                            ? "the servers refuse to serve; can they reach each other, and elect a "
@@ -223,6 +224,21 @@ TriedClients try_clients(const Setup& setup, Simulation& simulation, const Execu
     for (uint32_t round = 1; has_rounds && round <= client_trial::kRounds; ++round)
         trial.play_round(round);
     return trial.conclusion();
+}
+
+TriedClients try_without_clients(const Setup& setup, Simulation& simulation,
+                                 const ExecutableFacts& facts) {
+    const Instant began = simulation.now();
+    const auto leads = [](const auto& each) { return each.second.role == WT_LEADER; };
+    const auto have_started = [&] {
+        return facts.senders.size() == setup.servers &&
+               (setup.system.executable.status.empty() || std::ranges::any_of(facts.states, leads));
+    };
+    while (!have_started() && simulation.time_of_next_event() < began + kTimeForFirstAnswer &&
+           simulation.step()) {
+    }
+    return {.is_served = true,
+            .first_answer = (have_started() ? simulation.now() : began) - Instant{}};
 }
 
 }  // namespace wavetank

@@ -31,5 +31,9 @@ struct TriedClients {
 // once, when a write was answered. Without `has_rounds`, that write is all.
 TriedClients try_clients(const Setup& setup, Simulation& simulation, const ExecutableFacts& facts,
                          bool has_rounds, const std::function<void()>& on_served);
+// For --client none. The servers count as started when all have sent something to another one, and
+// one leads, if a pattern shows that.
+TriedClients try_without_clients(const Setup& setup, Simulation& simulation,
+                                 const ExecutableFacts& facts);
 
 }  // namespace wavetank

@@ -24,6 +24,8 @@ namespace {
 
 // In this time the followers learn of the last commit.
 constexpr Duration kRest = seconds(1);
+// Without clients, it is taken to be at least that of most production servers.
+constexpr Duration kUnmeasuredFailover = seconds(3);
 
 class SyncWatch final : public Observer {
  public:
@@ -34,6 +36,9 @@ class SyncWatch final : public Observer {
 Setup setup_of_trial(const SystemSetup& system) {
     Setup setup;
     setup.system = system;
+    for (const auto& [name, commands] : kOwnCommands) {
+        if (commands != &Executable::setups) (setup.system.executable.*commands).clear();
+    }
     setup.oracles = false;
     setup.liveness.owed = false;
     setup.duration = seconds(3600);  // the trial ends it
@@ -66,8 +71,15 @@ Observed observe(const SystemSetup& system, TrialDate& date, bool has_rounds,
         Simulation simulation(
             setup, 1,
             {.observer = &watch, .events = &report.progress->events, .executable = &seen.facts});
-        seen.clients = try_clients(setup, simulation, seen.facts, has_rounds,
-                                   [&] { report.note("answered"); });
+        const bool has_clients = system.can().serves_clients;
+        if (const std::string why = simulation.await_setup(); !why.empty()) {
+            seen.clients.mistake = "--setup: in a trial run, " + why + "\nserver 1 has run";
+        } else if (has_clients) {
+            seen.clients = try_clients(setup, simulation, seen.facts, has_rounds,
+                                       [&] { report.note("answered"); });
+        } else {
+            seen.clients = try_without_clients(setup, simulation, seen.facts);
+        }
         const Instant rested = simulation.time_of_next_event() + kRest;
         // A server may start later than the majority.
         const auto is_over = [&](Instant now) {
@@ -79,7 +91,9 @@ Observed observe(const SystemSetup& system, TrialDate& date, bool has_rounds,
                simulation.step()) {
         }
         seen.without_faults = seen.facts;
-        if (has_rounds && seen.clients.mistake.empty()) {
+        if (!has_clients && !system.traits->takes_election_timeout)
+            seen.failover = std::max(seen.clients.first_answer, kUnmeasuredFailover);
+        if (has_clients && has_rounds && seen.clients.mistake.empty()) {
             seen.failover =
                 try_failovers(setup, simulation, std::max(seen.clients.slowest, milliseconds(10)));
             if (has_disk(system.executable) && seen.facts.has_entry_lines &&
@@ -98,7 +112,8 @@ std::string with_output(const std::string& words, const std::string& output) {
 // Empty if all that the user has named takes part.
 std::string mistake_of_processes(const Executable& executable, const Observed& seen) {
     const ExecutableFacts& facts = seen.without_faults;
-    if (!executable.client_command.empty() &&
+    if (executable.client == kNoClient && facts.senders.empty()) return "";
+    if (!executable.client_command.empty() && executable.client != kNoClient &&
         !facts.ports_of_client_program.contains(facts.client_port)) {
         return fmt::format(
             "--client-exec: no client uses this program, because the server itself listens on "
@@ -130,8 +145,8 @@ std::string learn_from_lines(const Executable& executable, const Observed& seen,
     }
     traits->shows_leaders = leaders > 0;
     // An index that is printed only now and then would make a correct server seem to lag.
-    traits->shows_commit =
-        leaders > 0 && lowest == highest && lowest >= seen.without_faults.answers[WT_WRITE].done;
+    traits->shows_commit = !traits->lacks_clients && leaders > 0 && lowest == highest &&
+                           lowest >= seen.without_faults.answers[WT_WRITE].done;
     traits->shows_log = facts.has_entry_lines && traits->reports && seen.shows_log_again;
     if (facts.has_entry_lines && !traits->reports)
         tried->add_warnings("the entries that the servers print are not used without report lines");
@@ -150,7 +165,7 @@ std::string learn_from_lines(const Executable& executable, const Observed& seen,
         return "--status: in a trial run, all servers seem to lead; does a pattern also fit lines "
                "about other servers? {id} fits only a server's own id";
     }
-    if (traits->shows_commit) return "";
+    if (traits->shows_commit || traits->lacks_clients) return "";
     if (facts.names_commit) {
         return "--status: in a trial run, {commit} does not show each new commit index of each "
                "server, so it cannot be used; remove it";

@@ -93,9 +93,13 @@ Result<SystemSetup> with_options(const ScenarioOrigin& origin, const SystemSetup
     });
     all.http.append_range(options.http);
     add_missing(options.status, &all.status);
-    const bool runs_saved_command = all.command != options.command ||
-                                    all.client_command != options.client_command ||
-                                    system.upgrade != given.upgrade;
+    bool runs_saved_command = all.command != options.command ||
+                              all.client_command != options.client_command ||
+                              system.upgrade != given.upgrade;
+    for (const auto& [name, commands] : kOwnCommands) {
+        add_missing(options.*commands, &(all.*commands));
+        runs_saved_command |= all.*commands != options.*commands;
+    }
     auto folders = allowed_folders(origin.executable, options, runs_saved_command);
     if (!folders.ok()) return folders.error();
     all.folders = std::move(folders.value());

@@ -40,8 +40,12 @@ std::optional<Error> refuse_options(const Executable& options) {
                          : !options.http.empty()           ? "--http"
                          : !options.status.empty()         ? "--status"
                                                            : nullptr;
-    if (option == nullptr) return std::nullopt;
-    return Error{std::string(option) + " needs --exec, or a file with the block executable"};
+    std::string name = option != nullptr ? option : "";
+    for (const auto& [own, commands] : kOwnCommands) {
+        if (!(options.*commands).empty()) name = std::string("--") + own;
+    }
+    if (name.empty()) return std::nullopt;
+    return Error{name + " needs --exec, or a file with the block executable"};
 }
 
 }  // namespace wavetank

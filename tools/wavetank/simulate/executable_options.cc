@@ -45,11 +45,17 @@ Result<Executable> read_executable(const Arguments& given) {
                           .client_command = option::kClientExec.text(given),
                           .http = option::kHttp.all(given),
                           .status = option::kStatus.all(given),
-                          .folders = option::kRead.all(given)};
+                          .folders = option::kRead.all(given),
+                          .setups = option::kSetup.all(given),
+                          .workloads = option::kWorkload.all(given),
+                          .faults = option::kFault.all(given),
+                          .checks = option::kCheck.all(given)};
     if (option::kExec.in(given) && executable.command.empty())
         return Error{"--exec: it names no program"};
     const std::string upgrade = option::kExec.in(given) ? option::kUpgrade.text(given) : "";
-    for (const std::string& command : {executable.command, executable.client_command, upgrade}) {
+    std::vector<std::string> commands = {executable.command, executable.client_command, upgrade};
+    for (const auto& [name, own] : kOwnCommands) commands.append_range(executable.*own);
+    for (const std::string& command : commands) {
         allow_files_of(command, &executable.folders);
         allow_folder_of_program(command, &executable.folders);
     }

@@ -13,7 +13,9 @@ Result<Executable> read_executable(const Arguments& given);
 inline constexpr CommandRow kExecutableRows[] = {
     row::as_for_run(option::kExec),       row::as_for_run(option::kClient),
     row::as_for_run(option::kClientExec), row::as_for_run(option::kHttp),
-    row::as_for_run(option::kStatus),     row::as_for_run(option::kRead)};
+    row::as_for_run(option::kStatus),     row::as_for_run(option::kRead),
+    row::as_for_run(option::kSetup),      row::as_for_run(option::kWorkload),
+    row::as_for_run(option::kFault),      row::as_for_run(option::kCheck)};
 inline constexpr CommandTable kExecutableOptions{.rows = kExecutableRows};
 
 }  // namespace wavetank

@@ -15,6 +15,10 @@ void add_reach_of_executable(const Executable& executable, std::vector<Reach>* a
     all->push_back({"command", "each server runs", executable.command});
     if (!executable.client_command.empty())
         all->push_back({"command", "each client runs", executable.client_command});
+    for (const auto& [name, commands] : kOwnCommands) {
+        for (const std::string& command : executable.*commands)
+            all->push_back({"command", fmt::format("a {} runs", name), command});
+    }
     all->push_back({"folder", "it reads the current folder", "."});
     for (const std::string& folder : executable.folders)
         all->push_back({"folder", "it reads the folder", folder});

@@ -189,6 +189,18 @@ examples:
     row::option(option::kStatus, "PATTERN",
                 "with --exec: a line of its log, such as 'became {role} at term {term}'; may be "
                 "repeated"),
+    row::option(option::kSetup, "COMMAND",
+                "with --exec: your command that runs first, and is repeated until it succeeds. "
+                "This and the next three may be repeated; see docs/workloads.md"),
+    row::option(option::kWorkload, "COMMAND",
+                "with --exec: your command that runs during the faults, until the file "
+                "/run/recovered exists; the exit status 0 passes, 2 cannot tell, and 1 fails"),
+    row::option(option::kFault, "COMMAND",
+                "with --exec: an operator's command, which the swarm runs at random moments for "
+                "the server {ip}"),
+    row::option(option::kCheck, "COMMAND",
+                "with --exec: your command that runs after the recovery, and is judged like a "
+                "workload"),
     row::option(option::kRead, "DIR",
                 "a real folder that an executable may read, besides the current one and its "
                 "runtime; may be repeated"),

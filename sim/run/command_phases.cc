@@ -1,0 +1,157 @@
+// The phases of a run that are for the user's own commands: the set-up before all else, the end of
+// the workloads in the recovery, and the checks after it.
+#include <fmt/format.h>
+
+#include "core/base/text.h"
+#include "sim/histories/judge_history.h"
+#include "sim/run/simulation_impl.h"
+
+namespace wavetank {
+namespace {
+
+// In this time a server that has just started is ready, and a cluster without a leader has one.
+Duration settling_time(const Setup& setup) {
+    return setup.system.times.start + failover_time(setup) * 2;
+}
+
+Duration poll_time(const Setup& setup) {
+    return std::max(RecoveryCheck::kPoll, failover_time(setup) / 20);
+}
+
+}  // namespace
+
+void Simulation::Impl::set_up() {
+    const Executable& executable = setup_.system.executable;
+    faults_.commands().judge_by({.findings = &findings_,
+                                 .judges_assertions = setup_.oracles,
+                                 .patience = stuck_time(setup_),
+                                 .give_up = [this](const std::string& why) { cut_short(why); }});
+    faults_.commands().run_in_order(CommandRole::Setup, executable.setups, [this, &executable] {
+        if (executable.workloads.empty()) return begin_faults();
+        await_service(can_.serves_clients         ? world_.now() + stuck_time(setup_)
+                      : executable.setups.empty() ? world_.now() + settling_time(setup_)
+                                                  : world_.now());
+    });
+}
+
+// A workload may expect servers that have started.
+void Simulation::Impl::await_service(Instant latest) {
+    if (!clients_.probe_answered() && world_.now() < latest) {
+        if (can_.serves_clients) clients_.start_probe();
+        return agenda_.at(world_.now() + poll_time(setup_), [=, this] { await_service(latest); });
+    }
+    clients_.forget_probe();
+    for (const std::string& command : setup_.system.executable.workloads)
+        faults_.commands().run(CommandRole::Workload, command);
+    begin_faults();
+}
+
+std::string Simulation::Impl::await_setup() {
+    while (!began_ && step()) {
+    }
+    if (began_) return "";
+    return findings_.kept().empty() ? "the run has ended" : findings_.kept().front().message;
+}
+
+// Otherwise it asks again later, or ends the run.
+bool Simulation::Impl::may_heal() {
+    if (faults_.commands().holds_a_disk()) {
+        agenda_.at(world_.now() + poll_time(setup_), [this] { heal(); });
+        return false;
+    }
+    uint32_t members = 0;
+    uint32_t without_disk = 0;
+    for (uint32_t i = 0; i < world_.servers(); ++i) {
+        members += world_.standing(i) == World::Standing::Member ? 1U : 0U;
+        without_disk += world_.standing(i) == World::Standing::WithoutDisk ? 1U : 0U;
+    }
+    if (members > without_disk || !setup_.liveness.owed) return true;
+    cut_short(
+        "no majority is left for the recovery; a server without its disk needs a step that "
+        "restarts it, or a command that removes it");
+    return false;
+}
+
+// For a cluster that serves again. The workloads see all its servers, and the end of the faults.
+bool Simulation::Impl::have_workloads_ended() {
+    if (commands_ == nullptr) return true;
+    OwnCommands& commands = faults_.commands();
+    if (commands.running(CommandRole::Workload) + commands.running(CommandRole::Fault) == 0)
+        return true;
+    served_again_ = served_again_.value_or(world_.now());
+    return world_.now() >= *served_again_ + settling_time(setup_) && commands.end_workloads();
+}
+
+void Simulation::Impl::end_with_checks() {
+    phase_ = Phase::Checks;
+    if (!have_workloads_ended())
+        return agenda_.at(world_.now() + poll_time(setup_), [this] { end_with_checks(); });
+    const std::vector<std::string>& checks = setup_.system.executable.checks;
+    if (checks.empty()) {
+        phase_ = Phase::Over;
+        return;
+    }
+    // Few servers show that they have caught up.
+    agenda_.at(world_.now() + settling_time(setup_), [this, &checks] {
+        faults_.commands().run_in_order(CommandRole::Check, checks,
+                                        [this] { phase_ = Phase::Over; });
+    });
+}
+
+// For a run that has come to its end.
+void Simulation::Impl::judge_commands(Checks& checks) {
+    const OwnCommands& commands = faults_.commands();
+    for (const std::string& name : commands.passed()) checks.made(name);
+    if (!commands.assertions().empty()) checks.made("the assertions of the Antithesis SDK");
+    if (!can_.serves_clients && commands.passed().empty() && findings_.kept().empty() &&
+        findings_.known().empty()) {
+        findings_.unknown(kJudgementRule,
+                          "with --client none and without a workload or check, nothing was tested");
+    }
+    const std::string text = commands_->history();
+    if (text.empty()) return;
+    const std::string what = "the history of the workloads";
+    const Result<HistoryJudgement> judged = wavetank::judge_history(text);
+    if (!judged.ok()) {
+        findings_.unknown(kLinearizabilityRule, printable(what + ": " + judged.error().message));
+    } else if (judged.value().verdict == Linearizability::Illegal) {
+        findings_.report(kWorkloadRule, printable(what + " is not linearizable\n" +
+                                                  judged.value().report.evidence));
+    } else if (judged.value().verdict == Linearizability::Unknown) {
+        findings_.unknown(kLinearizabilityRule,
+                          printable(what + " cannot be judged: " + judged.value().reason));
+    } else {
+        checks.made(what);
+    }
+}
+
+// The result of many seeds has only what none of them has met.
+void Simulation::Impl::record_commands(RunRecord* record) const {
+    const OwnCommands& commands = faults_.commands();
+    const auto add = [&](RequirementKind kind, const std::string& key, const std::string& why) {
+        record->unmet.push_back({kind, printable(key), printable(why)});
+    };
+    // `shrink` may have removed the faults that a failure does not need.
+    const bool are_asked = setup_.is_from_file || (setup_.nemesis && setup_.nemesis->command > 0);
+    for (const std::string& command : setup_.system.executable.faults) {
+        if (are_asked && !commands.faults().contains(command)) {
+            add(RequirementKind::OfCheck, "runs " + command,
+                fmt::format("the fault '{}' has not run; in a file, add nemesis {{ command: 1 }}",
+                            command));
+        }
+    }
+    for (const auto& [command, runs] : commands.faults()) {
+        if (runs.has_succeeded) continue;
+        add(RequirementKind::Advice, "fails " + command,
+            fmt::format("the fault '{}' has never succeeded{}", command,
+                        runs.failure.empty() ? "" : "; it " + runs.failure));
+    }
+    for (const auto& [message, state] : commands.assertions()) {
+        if (state == Assertion::State::Reached) record->sometimes_reached.push_back(message);
+        if (state != Assertion::State::Awaited) continue;
+        add(RequirementKind::Advice, "asserts " + message,
+            fmt::format("the assertion '{}' was never reached", message));
+    }
+}
+
+}  // namespace wavetank
