@@ -18,6 +18,10 @@ foreach(part rounds times entries steps)
     add_test(NAME executable_depth_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/depth_test.sh ${part} $<TARGET_FILE:wavetank>)
 endforeach()
+foreach(part verdicts workloads faults steps assertions)
+    add_test(NAME executable_commands_${part}
+             COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/commands_test.sh ${part} $<TARGET_FILE:wavetank>)
+endforeach()
 foreach(part swarm conditions saved)
     add_test(NAME executable_habits_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/habits_test.py $<TARGET_FILE:wavetank> ${part})

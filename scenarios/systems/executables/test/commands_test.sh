@@ -1,0 +1,157 @@
+#!/usr/bin/env bash
+# usage: commands_test.sh PART WAVETANK. Tests the user's own commands beside the example in C.
+# shellcheck source=scenarios/systems/executables/test/project.sh disable=SC2016
+source "$(dirname "$0")/project.sh"
+server good
+good=(--exec "./good $words" -j 1)
+calm=(run calm.textproto --seed 1 "${good[@]}")
+
+# script NAME TEXT: writes a script, in which `ask REQUEST` asks the leader and sets `answer`.
+script() {
+    cat >"$1" <<END
+#!/bin/bash
+ask() {
+    for id in 1 2 3; do
+        exec 3<>/dev/tcp/10.0.0.\$id/27000 && echo "\$*" >&3 && read -r -t 1 answer <&3 || continue
+        [[ \$answer == NOTLEADER* || \$answer == UNKNOWN ]] || return 0
+    done 2>/dev/null
+    return 1
+}
+$2
+END
+    chmod +x "$1"
+}
+# steps CODE TEXT [OPTIONS...]: runs a scenario with this text.
+steps() {
+    echo "story: \"Steps.\" duration: \"0s\" $2" >steps.textproto
+    ends "$1" run steps.textproto --seed 1 "${good[@]}" "${@:3}"
+}
+
+part_verdicts() {
+    # The first attempts of the set-up come before the election.
+    script put 'ask PUT own 7 && echo 7 >/data/written'
+    script get 'read -r wanted </data/written; ask GET own; echo "found $answer"; [[ $answer == "VALUE $wanted$1" ]]'
+    ends 0 "${calm[@]}" --setup ./put --check ./get --details
+    says "the check './get'"
+    ends 1 "${calm[@]}" --setup ./put --check ./get --check './get 0'
+    says "check.*'./get 0' exits with status 1: found VALUE 7"
+    ends 2 "${calm[@]}" --check "sh -c 'echo no idea; exit 2'"
+    says 'no idea'
+    ends 2 "${calm[@]}" --check ./missing
+    says "the check './missing' does not start"
+    ends 64 "${calm[@]}" --setup "sh -c 'echo no such user; exit 1'"
+    says '--setup: .*has not succeeded.*no such user'
+    ends 64 "${calm[@]}" --check 'true {nothing}'
+    says '--check: \{nothing\} is no placeholder'
+    ends 64 run calm.textproto --check true
+    says '--check needs --exec'
+    ends 1 "${calm[@]}" --check 'test {id} != 3'
+    says 'for server 3'
+    ends 2 "${calm[@]}" --client none
+    says 'nothing was tested'
+    ends 0 "${calm[@]}" --client none --setup ./put --check ./get
+}
+
+part_workloads() {
+    script count 'until [[ -e /run/recovered ]]; do ask PUT n $((++n)) && kept=$n; read -r -t 0.05 <&3; done
+        ask GET n; [[ ${answer#VALUE } -ge $kept ]] || { echo "has lost $kept"; exit 1; }'
+    ends 0 run --swarm --seeds 1..3 "${good[@]}" --workload './count' --client none --check-determinism
+    script once 'ask PUT n 1 || exit 2; until [[ -e /run/recovered ]]; do read -r -t 0.05 <&3; done
+        ask GET n; [[ $answer == "VALUE 1" ]] || { echo "has lost its write"; exit 1; }'
+    server lossy '/fdatasync(log_file)/d'
+    echo 'story: "A power cut." duration: "0s" disk { on_crash: LOSE_ALL }
+        step { after: "1s" crash { target { all: true } } }' >cut.textproto
+    ends 0 run cut.textproto --seed 1 "${good[@]}" --client none --workload ./once
+    ends 1 run cut.textproto --seed 1 --exec "./lossy $words" --client none --workload ./once --out found
+    says 'workload.*has lost its write'
+    ends 1 run found
+    ends 0 run found "${good[@]}"
+    ends 0 explain found/*/ --to page.html
+    ends 0 shrink found/*/ -j 1 --to small.textproto
+    grep -q 'workload: "./once"' small.textproto || fail "the shrunk file has no workload"
+    ends 2 "${calm[@]}" --workload 'sleep 1000' --set 'liveness.stuck_after=5s'
+    says 'must end when the file /run/recovered exists'
+    script history 'printf "{:process 0 :type :%s :f :%s :value %s}\n" invoke write 1 ok write 1 invoke read nil ok read $1 >>"$WAVETANK_HISTORY"'
+    ends 0 "${calm[@]}" --workload './history 1'
+    ends 1 "${calm[@]}" --workload './history 2'
+    says 'the history of the workloads is not linearizable'
+    ends 2 "${calm[@]}" --workload "sh -c 'echo nonsense >/data/history'"
+}
+
+part_faults() {
+    ends 2 "${calm[@]}" --fault true
+    says "the fault 'true' has not run"
+    ends 0 run --swarm --seeds 1..4 "${good[@]}" --fault "sh -c 'echo no such option; exit 1'"
+    says 'has never succeeded; it exits with status 1: no such option'
+    echo 'story: "Commands." duration: "5s" nemesis { command: 100000 crash: 1 interval { constant: "300ms" } }' >often.textproto
+    ends 0 replay often.textproto --seed 1 --narrate --exec "./good $words" --fault 'WAVETANK_ON=server sleep 0.1'
+    says "the fault 'WAVETANK_ON=server sleep 0.1' for server . ends with the crash of its machine"
+    ends 1 run --swarm --seeds 1..20 "${good[@]}" --stop-on-failure --out found \
+        --fault "WAVETANK_ON=disk sh -c 'for file in /data/*; do : >\$file; done'"
+    ends 0 shrink found/*/ -j 1 --to small.textproto
+    grep -q 'fault: "WAVETANK_ON=disk' small.textproto || fail "the shrunk file has no fault"
+    ends 1 run small.textproto -j 1
+}
+
+part_steps() {
+    local served='step { when { operations_ok: 3 } }'
+    steps 1 "$served"' step { run { check: "false" } }'
+    says "the check 'false'"
+    # A stopped server keeps what a command writes, also across a power cut.
+    steps 0 "$served"' step { crash { target { servers: 2 } } }
+        step { run { setup: "WAVETANK_ON=server sh -c \"echo 1 >note\"" target { servers: 2 } } }
+        step { restart { target { servers: 2 } } }
+        step { after: "1s" crash { target { servers: 2 } cause: POWER_CUT restart_after: "1ms" } }
+        step { after: "1s" run { check: "WAVETANK_ON=server test -s note" target { servers: 2 } } }
+        step { run { check: "WAVETANK_ON=server test ! -e note" target { servers: 1 } } }
+        step { lose_disk { target { servers: 2 } } }
+        step { run { check: "WAVETANK_ON=server test ! -e note" target { servers: 2 } } }'
+    steps 2 "$served"' step { lose_disk { target { servers: [1, 2] } } }'
+    says 'no majority is left'
+    steps 0 'step { when { logs: "role=leader * commit=3" } crash { target { last_to_log: "role=leader" name: "old" } } }
+        step { mark {} } step { when { logs: "role=leader" since_mark: true } within: "5s" }
+        step { expect { not { server { target { named: "old" } logs: "role=leader" } since_mark: true } } }'
+    steps 1 'step { when { logs: "never printed" } within: "1s" }'
+    says 'no server has logged "never printed"'
+    # A further server stays down until a step starts it, and may exit once it is removed.
+    local spare='servers: 4 members { voters: [1, 2, 3] } '"$served"' step { expect { server { target { servers: 4 } is: DOWN } } }
+        step { restart { target { servers: 4 } command: "sh -c \"echo I am {id}; exec sleep 1\"" } }
+        step { when { logs: "I am 4" } within: "1s" }'
+    steps 1 "$spare"' step { after: "2s" wait {} }'
+    says 'server 4 exits'
+    steps 0 "$spare"' step { run { setup: "true" removes { servers: 4 } } } step { after: "2s" wait {} }'
+    # The cluster goes back to empty disks.
+    local wipe='clients { mix { get: 1 put: 1 } think { constant: "10ms" } } step { mark { name: "backup" } } step { when { operations_ok: 30 } lose_disk { target { all: true } } }'
+    local again='step { restart { target { all: true } } } step { after: "2s" wait {} }'
+    steps 1 "$wipe $again"
+    steps 0 "$wipe"' step { run { setup: "true" restores: "backup" } } '"$again"
+    ends 64 run steps.textproto --seed 1
+    says 'an executable'
+}
+
+part_assertions() {
+    # asserts TYPE CONDITION HIT MUST_HIT CODE: builds a server that writes this line, and expects the exit CODE.
+    asserts() {
+        local line="{\"antithesis_assert\":{\"assert_type\":\"$1\",\"condition\":$2,\"hit\":$3,\"must_hit\":$4,"
+        line+='"message":"votes are in","location":{"file":"raft.c","begin_line":12},"details":{"term":5}}}'
+        printf '#!/bin/sh\necho '\''%s'\'' >>"$ANTITHESIS_SDK_LOCAL_OUTPUT"\nexec /app/good "$@"\n' "$line" >asserting
+        chmod +x asserting
+        ends "$5" run calm.textproto --seed 1 --exec "./asserting $words"
+    }
+    asserts always false true true 1
+    says "assertion.*server . breaks the assertion 'votes are in' at raft.c:12"
+    asserts reachability false true false 1
+    asserts always true true true 0
+    is_silent_on 'never reached'
+    asserts reachability true true true 0
+    asserts reachability false false false 0
+    is_silent_on 'never reached'
+    asserts always false false true 0
+    says "the assertion 'votes are in' was never reached"
+    asserts sometimes false true true 0
+    says 'never reached'
+    asserts always NaN true true 2
+    says 'no JSON'
+}
+
+"part_$part"
