@@ -252,6 +252,17 @@ void tell_faults_in_force(Teller& teller) {
     }
 }
 
+void tell_last_faults(Teller& teller) {
+    constexpr std::size_t kFaultsMax = 6;
+    const Course& course = teller.course();
+    const std::size_t size_max = teller.size() + kFaultsMax;
+    for (auto m = course.moments.rbegin(); m != course.moments.rend(); ++m) {
+        const bool is_repair = course.recovery != 0 && m->event >= course.recovery;
+        if (is_fault(*m) && !is_repair && teller.size() < size_max)
+            tell_fault(teller, Teller::Fault, *m);
+    }
+}
+
 void tell_faults_before_recovery(Teller& teller) {
     const Course& course = teller.course();
     const std::size_t size_max = teller.size() + 2;

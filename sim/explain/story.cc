@@ -40,7 +40,9 @@ const Chain& chain_of(RuleTopic about) {
         {RuleTopic::Entries, {tell_entry, tell_leader, tell_server}, {Network, Disk}},
         {RuleTopic::Elections, {tell_votes, tell_link, tell_server}, {Network, Disk}, true},
         {RuleTopic::Disks, {tell_writes, tell_entry_or_votes, tell_server}, {Disk}},
-        {RuleTopic::Reads, {tell_read, tell_leader, tell_entry}, {Network, Clock, Stall, Disk}},
+        {RuleTopic::Reads,
+         {tell_read, tell_leader, tell_entry},
+         {Network, Clock, Stall, Disk, Command}},
         {RuleTopic::Members, {tell_members, tell_leader}, {}},
         {RuleTopic::Snapshots,
          {tell_last_piece, tell_link, tell_snapshots, tell_server, tell_leader},
@@ -49,7 +51,7 @@ const Chain& chain_of(RuleTopic about) {
         {RuleTopic::Progress, {tell_leader}, {}},
         {RuleTopic::Messages, {tell_link, tell_entry, tell_leader}, {Network}},
         {RuleTopic::Timers, {tell_own_campaign, tell_server}, {Network, Clock, Stall, Disk}},
-        {RuleTopic::Run, {tell_last_leaders}, {Network, Disk, Clock, Stall}, true},
+        {RuleTopic::Run, {tell_last_leaders}, {Network, Disk, Clock, Stall, Command}, true},
     };
     return kChains[static_cast<std::size_t>(about)];
 }
@@ -166,6 +168,14 @@ void tell_usual_story(Teller& teller, const Finding& finding) {
     const std::string_view oracle = finding.oracle;
     const RuleTopic topic = row_of_rule(oracle).topic;
     const RuleKind kind = kind_of(oracle);
+    // Wavetank does not know what the user's own rules are about.
+    if (oracle == kWorkloadRule || oracle == kCheckRule || oracle == kAssertionRule) {
+        for (const ServerId server : finding.subject.servers)
+            tell_logged(teller, Teller::Main, server, finding.event);
+        tell_last_leaders(teller);
+        if (!finding.proved.others_are_needless) tell_last_faults(teller);
+        return;
+    }
     const bool dies = ends_process(oracle);
     // The event in which a time is over has decided nothing.
     const bool is_stuck = topic == RuleTopic::Progress || oracle == kProgressRule;

@@ -137,6 +137,8 @@ struct Suspects {
 // The last ones that have touched a server of the story.
 void tell_faults(Teller& teller, const Suspects& suspects);
 void tell_faults_in_force(Teller& teller);
+// The last faults of any server, for a failure that names none.
+void tell_last_faults(Teller& teller);
 // The last faults that have lasted until the recovery.
 void tell_faults_before_recovery(Teller& teller);
 // The last error that a server of a library or an executable has got from its disk. Only of the

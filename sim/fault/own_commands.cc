@@ -10,6 +10,7 @@ namespace {
 
 using EndKind = CommandEnd::Kind;
 
+constexpr const char* kStarts = "starts";
 // By CommandRole.
 constexpr const char* kRoleWords[] = {"set-up", "workload", "fault", "check"};
 
@@ -92,7 +93,7 @@ void OwnCommands::attempt(const CopyRef& copy) {
     Node& node = world_.node(copy->position);
     copy->began = world_.now();
     world_.note(static_cast<uint64_t>(copy->role) << 32 | copy->position);
-    tell(*copy, "starts");
+    tell(*copy, kStarts);
     if (world_.commands()->habits_of(copy->command).needs_stopped_server) {
         if (node.running()) node.set_crash_cause(CrashCause::Kill);
         copy->stop = ongoing_.crash(copy->position, CrashMoment::Now);
@@ -192,12 +193,12 @@ void OwnCommands::on_assertion(const Assertion& assertion) {
         world_.pair_coverage().on_state(server.value() - 1, name.c_str(), world_.now());
 }
 
-// Only a fault command is a fault of the story.
+// Only the start of a fault command is a fault of the story.
 void OwnCommands::tell(const Copy& copy, const std::string& deed) {
     if (!world_.tracing()) return;
-    const bool is_fault = copy.role == CommandRole::Fault;
+    const bool is_fault = copy.role == CommandRole::Fault && deed == kStarts;
     World::TraceLine line{.kind = is_fault ? TraceKind::Fault : TraceKind::Check,
-                          .fault = FaultKind::Request};
+                          .fault = FaultKind::Command};
     if (is_fault) line.concerned = {world_.node(copy.position).id()};
     world_.trace(std::move(line), printable(copy.name + " " + deed));
 }

@@ -30,6 +30,7 @@ enum class FaultKind : uint8_t {
     Clock,
     Disk,
     Request,  // of the operator
+    Command,  // one of the user's fault commands
 };
 
 // What a reader may look for, besides the kind of the event.

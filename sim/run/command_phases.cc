@@ -14,24 +14,35 @@ Duration settling_time(const Setup& setup) {
     return setup.system.times.start + failover_time(setup) * 2;
 }
 
+Duration patience_of(const Setup& setup) {
+    return setup.liveness.stuck_after.value_or(kStuckAfter + settling_time(setup) * 5);
+}
+
 Duration poll_time(const Setup& setup) {
     return std::max(RecoveryCheck::kPoll, failover_time(setup) / 20);
 }
 
 }  // namespace
 
-void Simulation::Impl::set_up() {
+// Returns true if it calls begin_faults later.
+bool Simulation::Impl::set_up() {
     const Executable& executable = setup_.system.executable;
     faults_.commands().judge_by({.findings = &findings_,
                                  .judges_assertions = setup_.oracles,
-                                 .patience = stuck_time(setup_),
+                                 .patience = patience_of(setup_),
                                  .give_up = [this](const std::string& why) { cut_short(why); }});
+    if (executable.setups.empty() && executable.workloads.empty()) return false;
+    clients_.run(false);
+    clients_.stop_outages(true);
+    clients_.start();
     faults_.commands().run_in_order(CommandRole::Setup, executable.setups, [this, &executable] {
-        if (executable.workloads.empty()) return begin_faults();
-        await_service(can_.serves_clients         ? world_.now() + stuck_time(setup_)
-                      : executable.setups.empty() ? world_.now() + settling_time(setup_)
-                                                  : world_.now());
+        const Duration wait = executable.workloads.empty() ? Duration()
+                              : can_.serves_clients        ? patience_of(setup_)
+                              : executable.setups.empty()  ? settling_time(setup_)
+                                                           : Duration();
+        await_service(world_.now() + wait);
     });
+    return true;
 }
 
 // A workload may expect servers that have started.
@@ -43,6 +54,8 @@ void Simulation::Impl::await_service(Instant latest) {
     clients_.forget_probe();
     for (const std::string& command : setup_.system.executable.workloads)
         faults_.commands().run(CommandRole::Workload, command);
+    clients_.run(true);
+    clients_.stop_outages(false);
     begin_faults();
 }
 

@@ -107,12 +107,13 @@ Simulation::Impl::Impl(const Setup& setup, uint64_t seed, const RunOptions& opti
 
 void Simulation::Impl::begin() {
     world_.start_all();
-    commands_ == nullptr ? begin_faults() : set_up();
+    if (commands_ != nullptr && set_up()) return;
+    clients_.start();
+    begin_faults();
 }
 
 void Simulation::Impl::begin_faults() {
     began_ = world_.now();
-    clients_.start();
     if (setup_.nemesis) make_nemesis();
     const bool has_rounds = setup_.nemesis && setup_.nemesis->majority_rounds > 0;
     if (!has_rounds) begin_duration();

@@ -67,7 +67,7 @@ class Simulation::Impl {
     WAVETANK_RARE void give_up(const std::string& why);
     void update_health();
     // command_phases.cc
-    void set_up();
+    bool set_up();
     void await_service(Instant latest);
     bool may_heal();
     bool have_workloads_ended();

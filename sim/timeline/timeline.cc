@@ -88,6 +88,7 @@ Timeline::Timeline(const Parts& parts, std::vector<Step> steps)
 }
 
 void Timeline::start() {
+    previous_done_ = parts_.world.now();  // the set-up commands may have taken time
     checks_.start();
     for (const Step& step : steps_) {
         if (!step.independent) continue;

@@ -32,7 +32,7 @@ bool cannot_fail(const Expect& question, const World& world) {
 // True if it asks for something that only a running server has.
 bool is_of_running(const ServerQuestion& of) {
     if (of.kind != ServerQuestion::Kind::Is && of.kind != ServerQuestion::Kind::IsNot)
-        return !of.is_about_log();
+        return !of.is_about_log() && of.kind != ServerQuestion::Kind::Logged;
     return of.state >= ServerState::Paused && of.state <= ServerState::Candidate;
 }
 

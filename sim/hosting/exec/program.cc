@@ -66,6 +66,7 @@ std::string SealedProgram::lack_of_feature() const {
 
 void SealedProgram::start(const std::string& command, const wt_host& numbers, ProcessSetup setup) {
     constexpr int kIdsOfProgram = 10'000;
+    constexpr uint32_t kProgramsMax = 100;
     const auto refuse = [&](const Error& error) {
         exit_as_unknown(fmt::format("{} does not start: {}", name(), error.message));
     };
@@ -78,8 +79,13 @@ void SealedProgram::start(const std::string& command, const wt_host& numbers, Pr
     if (!setup.has_input) setup.environment.emplace_back("PYTHONUNBUFFERED=1");
     setup.environment.push_back(fmt::format("ANTITHESIS_SDK_LOCAL_OUTPUT={}", kAssertionFile));
     setup.machine = line.value().machine;
-    setup.number = ++machine_.programs;
-    setup.id = static_cast<int>(setup.number % (INT32_MAX / kIdsOfProgram)) * kIdsOfProgram;
+    while (!machine_.numbers.insert(++number_).second) {
+    }
+    if (number_ > kProgramsMax)
+        refuse({fmt::format("its machine already runs the limit of {} commands", kProgramsMax)});
+    setup.number = number_;
+    setup.id = static_cast<int>(number_) * kIdsOfProgram;
+    setup.table = machine_.processes;
     auto started = SealedProcess::start(*this, run_.files, setup);
     if (!started.ok()) refuse(started.error());
     process = std::move(started.value());
@@ -99,7 +105,7 @@ void SealedProgram::forget_old_lines() {
 
 void RunningCommands::start(CommandRunner::Order order) {
     Running& added = all_.emplace_back(machine_, run_, std::move(order));
-    ProcessSetup setup{.seed = machine_.draw()};
+    ProcessSetup setup{.seed = machine_.draw(), .ends_with_first = true};
     if (!run_.machines->is_on_server(added.order.command))
         setup.environment = {fmt::format("WAVETANK_HISTORY={}", kHistoryPath)};
     added.program.start(added.order.command, run_.machines->numbers_of(added.order.server), setup);

@@ -6,6 +6,7 @@
 #include <deque>
 #include <list>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "sim/hosting/exec/assertion_lines.h"
@@ -28,7 +29,8 @@ class ProgramMachine {
     virtual void log(const std::string& line) = 0;
     virtual uint64_t draw() = 0;
 
-    uint32_t programs = 0;  // that have started on it
+    const std::shared_ptr<ProcessTable> processes = make_process_table();
+    std::set<uint32_t> numbers;  // of its programs; see ProcessSetup::number
 };
 
 class SealedProgram : public ProcessHost {
@@ -40,6 +42,7 @@ class SealedProgram : public ProcessHost {
     };
     // `machine` and `run` outlive it.
     SealedProgram(ProgramMachine& machine, ExecutableRun& run, Names names);
+    ~SealedProgram() override { machine_.numbers.erase(number_); }
 
     Instant now() override { return machine_.now(); }
     Duration wall_ahead() override { return machine_.wall_ahead(); }
@@ -63,6 +66,7 @@ class SealedProgram : public ProcessHost {
     ExecutableRun& run_;
     const Names names_;
     AssertionLines assertions_;
+    uint32_t number_ = 0;
     std::string command_;
     std::deque<std::string> lines_;  // of the present event, and a few earlier ones
 };

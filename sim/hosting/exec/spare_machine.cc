@@ -25,7 +25,7 @@ void SpareMachine::start(CommandRunner::Order order) {
 }
 
 void SpareMachine::receive(uint32_t from, std::string_view message) {
-    if (const LibraryMessage own = LibraryMessage::of(message); own.is_tcp)
+    if (const LibraryMessage own = LibraryMessage::of(message); own.is_of_linux)
         linux_->receive(from, own.bytes);
     go_on();
 }

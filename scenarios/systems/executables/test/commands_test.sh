@@ -34,7 +34,8 @@ part_verdicts() {
     ends 0 "${calm[@]}" --setup ./put --check ./get --details
     says "the check './get'"
     ends 1 "${calm[@]}" --setup ./put --check ./get --check './get 0'
-    says "check.*'./get 0' exits with status 1: found VALUE 7"
+    says "check at .*'./get 0' exits with status 1"
+    says 'found VALUE 7'
     ends 2 "${calm[@]}" --check "sh -c 'echo no idea; exit 2'"
     says 'no idea'
     ends 2 "${calm[@]}" --check ./missing
@@ -58,17 +59,20 @@ part_workloads() {
     ends 0 run --swarm --seeds 1..3 "${good[@]}" --workload './count' --client none --check-determinism
     script once 'ask PUT n 1 || exit 2; until [[ -e /run/recovered ]]; do read -r -t 0.05 <&3; done
         ask GET n; [[ $answer == "VALUE 1" ]] || { echo "has lost its write"; exit 1; }'
-    server lossy '/fdatasync(log_file)/d'
+    server lossy '/fdatasync(log_file)/d; s/^        report();//'
     echo 'story: "A power cut." duration: "0s" disk { on_crash: LOSE_ALL }
         step { after: "1s" crash { target { all: true } } }' >cut.textproto
     ends 0 run cut.textproto --seed 1 "${good[@]}" --client none --workload ./once
     ends 1 run cut.textproto --seed 1 --exec "./lossy $words" --client none --workload ./once --out found
-    says 'workload.*has lost its write'
+    says 'has lost its write'
+    says 'servers 1, 2 and 3 +crash|crashes'
     ends 1 run found
     ends 0 run found "${good[@]}"
     ends 0 explain found/*/ --to page.html
     ends 0 shrink found/*/ -j 1 --to small.textproto
     grep -q 'workload: "./once"' small.textproto || fail "the shrunk file has no workload"
+    # It begins when the servers answer, and so do the steps.
+    steps 0 'step { after: "300ms" expect { operations_ok: 10 } }' --workload ./once
     ends 2 "${calm[@]}" --workload 'sleep 1000' --set 'liveness.stuck_after=5s'
     says 'must end when the file /run/recovered exists'
     script history 'printf "{:process 0 :type :%s :f :%s :value %s}\n" invoke write 1 ok write 1 invoke read nil ok read $1 >>"$WAVETANK_HISTORY"'
@@ -139,7 +143,8 @@ part_assertions() {
         ends "$5" run calm.textproto --seed 1 --exec "./asserting $words"
     }
     asserts always false true true 1
-    says "assertion.*server . breaks the assertion 'votes are in' at raft.c:12"
+    says "assertion at .*server . breaks the assertion 'votes are"
+    says raft.c:12
     asserts reachability false true false 1
     asserts always true true true 0
     is_silent_on 'never reached'
