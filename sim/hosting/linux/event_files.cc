@@ -23,7 +23,7 @@ void notify_all(const std::vector<PipeEnd*>& ends, uint32_t events) {
 
 }  // namespace
 
-PipeEnd::PipeEnd(LinuxHost& host, int open_flags, std::shared_ptr<Pipe> pipe)
+PipeEnd::PipeEnd(LinuxHost& host, int open_flags, std::shared_ptr<SimPipe> pipe)
     : OpenFile(host, open_flags), pipe_(std::move(pipe)), has_met_peer_(!pipe_->has_name) {
     const auto meet = [this](const std::vector<PipeEnd*>& peers) {
         for (PipeEnd* peer : peers) {

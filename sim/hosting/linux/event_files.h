@@ -15,7 +15,7 @@ namespace wavetank {
 class PipeEnd;
 
 // It exists while it has an end, so a FIFO loses its bytes when all have closed it.
-struct Pipe {
+struct SimPipe {
     bool has_name = false;        // a FIFO, whose first ends wait for each other
     int64_t capacity = 64 << 10;  // a power of two, and not less than the size of `bytes`
     ByteQueue bytes = {};
@@ -25,7 +25,7 @@ struct Pipe {
 
 class PipeEnd final : public OpenFile {
  public:
-    PipeEnd(LinuxHost& host, int open_flags, std::shared_ptr<Pipe> pipe);
+    PipeEnd(LinuxHost& host, int open_flags, std::shared_ptr<SimPipe> pipe);
     ~PipeEnd() override;
 
     long read(std::span<char> to, Transfer how) override;
@@ -34,7 +34,7 @@ class PipeEnd final : public OpenFile {
     long unread() const override { return pipe_->bytes.size(); }
     long room() const override;
     struct stat status() const override;
-    const std::shared_ptr<Pipe>& pipe() const { return pipe_; }
+    const std::shared_ptr<SimPipe>& pipe() const { return pipe_; }
     // True if the other side has been open since this end exists. The end notifies when it is.
     bool has_met_peer() const { return has_met_peer_; }
     // F_SETPIPE_SZ
@@ -44,7 +44,7 @@ class PipeEnd final : public OpenFile {
     bool reads() const { return (flags & O_ACCMODE) != O_WRONLY; }
     bool writes() const { return (flags & O_ACCMODE) != O_RDONLY; }
 
-    const std::shared_ptr<Pipe> pipe_;
+    const std::shared_ptr<SimPipe> pipe_;
     bool has_met_peer_ = false;
 };
 

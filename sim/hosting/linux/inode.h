@@ -56,7 +56,7 @@ struct Inode : std::enable_shared_from_this<Inode> {
     std::string target;
     int descriptor = -1;  // in /proc/self/fd, it leads to this open file whatever its name is
 
-    std::weak_ptr<Pipe> pipe;  // of a FIFO, while it is open
+    std::weak_ptr<SimPipe> pipe;  // of a FIFO, while it is open
 
     // Of a folder.
     std::map<std::string, InodeRef, std::less<>> entries;

@@ -242,7 +242,7 @@ long SimLinux::open_pipe(SystemCall& call) {
     if ((call.integer(1) & ~(O_NONBLOCK | O_CLOEXEC)) != 0)
         return call.refuse("a pipe for packets", EINVAL);
     const int options = call.integer(1) & O_NONBLOCK;
-    const auto pipe = std::make_shared<Pipe>();
+    const auto pipe = std::make_shared<SimPipe>();
     return add_pair({std::make_shared<PipeEnd>(host_, O_RDONLY | options, pipe),
                      std::make_shared<PipeEnd>(host_, O_WRONLY | options, pipe)},
                     call.integer(1), call.pointer<int>(0));
@@ -251,8 +251,8 @@ long SimLinux::open_pipe(SystemCall& call) {
 // fifo(7). An end that waits for the other side counts as open.
 long SimLinux::open_fifo(SystemCall& call, Inode& inode) {
     const int flags = call.integer(2) & (O_ACCMODE | O_NONBLOCK);
-    std::shared_ptr<Pipe> pipe = inode.pipe.lock();
-    if (pipe == nullptr) inode.pipe = pipe = std::make_shared<Pipe>(true);
+    std::shared_ptr<SimPipe> pipe = inode.pipe.lock();
+    if (pipe == nullptr) inode.pipe = pipe = std::make_shared<SimPipe>(true);
     if (flags == (O_WRONLY | O_NONBLOCK) && pipe->readers.empty()) return -ENXIO;
     return end_open_of_fifo(call, std::make_shared<PipeEnd>(host_, flags, pipe));
 }
