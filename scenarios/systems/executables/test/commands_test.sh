@@ -65,7 +65,7 @@ part_workloads() {
     ends 0 run cut.textproto --seed 1 "${good[@]}" --client none --workload ./once
     ends 1 run cut.textproto --seed 1 --exec "./lossy $words" --client none --workload ./once --out found
     says 'has lost its write'
-    says 'servers 1, 2 and 3 +crash|crashes'
+    says 'servers 1, 2, 3 +crash, which loses'
     ends 1 run found
     ends 0 run found "${good[@]}"
     ends 0 explain found/*/ --to page.html
@@ -156,7 +156,7 @@ part_assertions() {
     asserts sometimes false true true 0
     says 'never reached'
     asserts always NaN true true 2
-    says 'no JSON'
+    says 'an assertion that is no'
 }
 
 "part_$part"
