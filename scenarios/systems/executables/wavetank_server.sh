@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts Wavetank's own server. A start script may use what the shell has built in, and ends in exec.
+# Starts Wavetank's own server.
 #   usage: wavetank_server.sh WAVETANK ID SERVERS FOLDER HEARTBEAT_MS ELECTION_MS
 set -eu
 wavetank=$1 id=$2 servers=$3 folder=$4

@@ -199,8 +199,8 @@ part_crashes() {
 ' for (int i = 0; i < 30; ++i) fputs("\\tat f\\n", stderr), usleep(9000); fputs("Exiting\\n", stderr); exit(1); }'
     names 'java.io.IOException: old epoch' --exec "./dying $words"
 
-    starting forking 'fork();'
-    ends 64 run calm.textproto --exec "./forking $words"
+    starting stray 'syscall(64, 0, 0, 0);' # semget
+    ends 64 run calm.textproto --exec "./stray $words"
     says 'which is not simulated'
     is_silent_on 'not simulated, which'
 }

@@ -5,7 +5,8 @@ namespace {
 
 constexpr long kTrapFlag = 0x100;
 constexpr long kResumeFlag = 0x10000;
-constexpr int kStepsOfLoopMax = 1024;
+// A step takes some microseconds, so these cost about one percent of a tick.
+constexpr uint32_t kStepsPerTick = 16;
 
 struct Probe {
     enum class Phase : uint8_t {
@@ -50,7 +51,7 @@ void step(const mcontext_t& state, uint64_t registers) {
     using Phase = Probe::Phase;
     ++probe.steps;
     if (probe.phase == Phase::Begins) {
-        probe = {Phase::FindsLoop, 0, kStepsOfLoopMax, registers, registers};
+        probe = {Phase::FindsLoop, 0, static_cast<int>(silent_ticks * kStepsPerTick), registers, registers};
     } else if (probe.phase == Phase::FindsLoop && registers == probe.first) {
         probe = {Phase::ChecksStack, 0, probe.steps, registers, probe.lowest, hash_of_stack(state)};
     } else if (probe.phase == Phase::ChecksStack && registers == probe.first) {
@@ -64,7 +65,7 @@ void step(const mcontext_t& state, uint64_t registers) {
 
 }  // namespace
 
-// Steps are slow, so a long computation gets them only after 2, 4, 8 and so on ticks.
+// It steps after 2, 4, 8 and so on ticks, and looks for a longer loop each time.
 void suspect_spinning(ucontext_t& context) {
     ++silent_ticks;
     if (silent_ticks < 2 || (silent_ticks & (silent_ticks - 1)) != 0) return;
