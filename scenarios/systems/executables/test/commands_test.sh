@@ -74,7 +74,7 @@ part_workloads() {
     # It begins when the servers answer, and so do the steps.
     steps 0 'step { after: "300ms" expect { operations_ok: 10 } }' --workload ./once
     ends 2 "${calm[@]}" --workload 'sleep 1000' --set 'liveness.stuck_after=5s'
-    says 'must end when the file /run/recovered exists'
+    says /run/recovered
     script history 'printf "{:process 0 :type :%s :f :%s :value %s}\n" invoke write 1 ok write 1 invoke read nil ok read $1 >>"$WAVETANK_HISTORY"'
     ends 0 "${calm[@]}" --workload './history 1'
     ends 1 "${calm[@]}" --workload './history 2'
