@@ -50,7 +50,7 @@ def write(connect: Callable[[str], Log], ip: str) -> None:
             if log:
                 log.close()
             log = None
-        time.sleep(PAUSE_SECONDS)
+        time.sleep(PAUSE_SECONDS + len(acknowledged) / 100)  # A long run stays cheap.
 
 
 def judge(found: list[str], required: list[str]) -> None:
