@@ -95,8 +95,8 @@ long ProcessCalls::copy_program(const std::string& path, OwnedDescriptor& copy) 
 }
 
 // "There is no such file" must not be the answer for a file that the user has only not named.
-long ProcessCalls::on_missing_file(ProcessCall& call, const std::string& path) {
-    if (!only_looks(call.asked) || !RealFiles::is_withheld(path)) return -ENOENT;
+long ProcessCalls::on_missing_file(ProcessCall& call, const std::string& path) const {
+    if (!only_looks(call.asked) || !context_.files.is_withheld(path)) return -ENOENT;
     call.deed = fmt::format("reads the real file {}, which is outside the readable folders", path);
     return kCallNotSimulated;
 }
@@ -165,6 +165,7 @@ long ProcessCalls::on_real_path(ProcessCall& call, const RealFiles::Found& found
                                 std::size_t argument) {
     const SystemCall& asked = call.asked;
     RealFiles::Node& node = *found.node;
+    call.was_on_real_file = true;
     if (!only_looks(asked)) {
         if (asked.number == SYS_mkdirat && found.error == 0) return -EEXIST;
         if (asked.number == SYS_unlinkat && found.error != 0) return found.error;
@@ -236,6 +237,7 @@ long ProcessCalls::open_real(ProcessCall& call, RealFiles::Node& node) {
 long ProcessCalls::on_real_file(ProcessCall& call, Description& file) {
     const SystemCall& asked = call.asked;
     const bool is_folder = file.node->is(S_IFDIR);
+    call.was_on_real_file = true;
     switch (asked.number) {
         case SYS_read:
         case SYS_pread64: {

@@ -83,13 +83,14 @@ void Process::begin(const ProgramImage& image, const KeptOverExec& kept, Instant
 bool Process::run() {
     CHECK(!end_);
     bool has_run = false;
+    may_have_changed_ = true;
     while (!end_) {
         if (entry_.is_killed) {
             finish(end_by_signal(SIGKILL));
             break;
         }
         if (guest_ == nullptr || entry_.state == ProcessEntry::State::Stopped) return has_run;
-        retry_waiting_calls();
+        if (may_have_changed_) retry_waiting_calls();
         if (end_) break;
         if (!needs_turn()) return has_run;
         has_run = true;
@@ -128,7 +129,7 @@ void Process::prepare_turn() {
     std::copy_n(entry_.signals.begin(), count, channel.signals + channel.signal_count);
     channel.signal_count += static_cast<int32_t>(count);
     entry_.signals.erase(entry_.signals.begin(), entry_.signals.begin() + count);
-    calls_.write_hints(channel);
+    if (std::exchange(may_have_changed_, false)) calls_.write_hints(channel);
 }
 
 void Process::take_turn() {
@@ -155,7 +156,7 @@ void Process::take_turn() {
     if (!tree_.output.excess().empty())
         return finish({EndKind::OverLimit, 0, tree_.output.excess()});
     if (end_ || guest_ == nullptr) return;
-    if (calls_.bytes_of_files() > limits.disk_mib_max << 20)
+    if (may_have_changed_ && calls_.bytes_of_files() > limits.disk_mib_max << 20)
         return finish({EndKind::OverLimit, 0, limits.words_of_disk_limit()});
     if (guest_->channel().state != GuestState::Lives)
         finish(end_of_guest(guest_->channel(), tree_.setup.busy_limit));
@@ -169,6 +170,7 @@ void Process::read_notes() {
         const GuestNote note = *reinterpret_cast<const GuestNote*>(at);
         at += sizeof note;
         using Kind = GuestNote::Kind;
+        may_have_changed_ |= note.kind != Kind::Call;
         // clang-format off
         switch (note.kind) {
             case Kind::Call: begin_call(note); break;
@@ -195,6 +197,7 @@ void Process::begin_call(const GuestNote& note) {
             (slot.pointers >> i & 1) != 0 ? channel.bytes_of(note.subject) : nullptr;
         asked.arguments[i] = reinterpret_cast<long>(base) + slot.arguments[i];
     }
+    may_have_changed_ |= slot.number == SYS_execve || slot.number == SYS_clone;
     if (slot.number == SYS_execve) return execute(asked, note.subject);
     if (slot.number == SYS_clone) return fork(note.subject, (asked.size(0) & CLONE_VFORK) != 0);
     if (slot.number == kCallCpuid) {
@@ -212,6 +215,7 @@ void Process::begin_call(const GuestNote& note) {
 bool Process::attempt(std::list<Waiting>::iterator waiting) {
     ProcessCall& call = waiting->call;
     const long result = calls_.carry_out(call);
+    may_have_changed_ |= !call.was_on_real_file;
     if (result == kCallWaits) {
         Slot& slot = guest_->channel().slots[waiting->slot];
         slot.has_waited = true;

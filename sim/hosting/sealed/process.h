@@ -79,6 +79,9 @@ class Process {
     // process.
     std::unique_ptr<Process> unborn_;
     std::list<Waiting> waiting_;  // their addresses must not change
+    // False while the notes since the last hints were only calls on real files, and nothing else
+    // has run. A runtime makes very many of these at its start.
+    bool may_have_changed_ = true;
     std::optional<SealedEnd> end_;
 };
 

@@ -34,6 +34,7 @@ struct ProcessCall {
 
     // After kCallNotSimulated: a sentence without its subject.
     std::string deed = {};
+    bool was_on_real_file = false;  // so it has changed no hint, and has woken nobody
     // After kCallWaits.
     bool may_be_cancelled = false;
     Instant retry_at = Instant::never();
@@ -149,7 +150,7 @@ class ProcessCalls {
     long on_real_file(ProcessCall& call, Description& file);
     void read_real_source(ProcessCall& call);
     long list_real_folder(const SystemCall& asked, Description& folder);
-    static long on_missing_file(ProcessCall& call, const std::string& path);
+    long on_missing_file(ProcessCall& call, const std::string& path) const;
 
     CallContext& context_;
     ProcessEntry& entry_;  // valid until end_process

@@ -71,7 +71,7 @@ class ImageLoader {
                         command_.caller, command_.target_of);
         if (found.is_hidden()) return fail(kCallNotSimulated, found.path, found.words_of_hidden());
         if (found.node == nullptr || found.error != 0) {
-            if (RealFiles::is_withheld(found.path))
+            if (files_.is_withheld(found.path))
                 return fail(kCallNotSimulated, found.path, "is outside the readable folders");
             if (found.node != nullptr) return fail(found.error, path, "does not exist");
             if (!command_.copy_simulated)

@@ -174,7 +174,8 @@ RealFiles::RealFiles(const std::vector<ReadablePath>& named, OnOpened on_opened)
 
 std::map<std::string, uint64_t> RealFiles::digests() const {
     std::map<std::string, uint64_t> all;
-    for (const auto& [path, node] : nodes_) {
+    for (const auto& [key, node] : nodes_) {
+        const std::string& path = key.second;
         if (node && node->was_opened && !node->real.empty() && path != kLibraryCache)
             all[path] = hash_of_file(*node);
         if (node && node->hash_of_names) all[path] = *node->hash_of_names;
@@ -185,10 +186,10 @@ std::map<std::string, uint64_t> RealFiles::digests() const {
     return all;
 }
 
-bool RealFiles::is_withheld(const std::string& path) {
+bool RealFiles::is_withheld(const std::string& path) const {
     struct stat status {};
-    return !lies_in_one_of(path, kPathsOfMachine) && ::stat(path.c_str(), &status) == 0 &&
-           S_ISREG(status.st_mode);
+    return real_path_of(path) != path && !lies_in_one_of(path, kPathsOfMachine) &&
+           ::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode);
 }
 
 // `real` has no links before its last name. A folder on the way to a named path is not hidden, but
@@ -270,8 +271,10 @@ std::optional<RealFiles::Node> RealFiles::make_node(const std::string& path) con
 RealFiles::Node* RealFiles::node_at(const std::string& path) {
     // A server may make any number of simulated files.
     if (path.empty() || (lies_in(path, kDiskFolder) && !real_path_of(path))) return nullptr;
-    const auto [place, is_new] = nodes_.try_emplace(path);
-    if (is_new) place->second = make_node(path);
+    const ByHash::Key key{hash_bytes(path), path};
+    auto place = nodes_.lower_bound(key);
+    if (place == nodes_.end() || place->first.second != path)
+        place = nodes_.emplace_hint(place, key, make_node(path));
     return place->second ? &*place->second : nullptr;
 }
 
@@ -279,6 +282,7 @@ RealFiles::Node* RealFiles::node_at(const std::string& path) {
 // else in or above that folder is shown.
 RealFiles::Node* RealFiles::library_at(std::string_view asked) {
     if (!asked.contains("lib")) return nullptr;
+    if (!asked.contains("..") && real_path_of(std::string(asked))) return nullptr;
     Node node{normal_path(asked)};
     if (real_path_of(node.path)) return nullptr;
     const std::filesystem::path path = node.path;

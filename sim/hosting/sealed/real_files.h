@@ -90,9 +90,15 @@ class RealFiles {
     static sealed::RandomInstructions random_instructions_in(const Node& file);
     // True if the machine has a file at this path, and a process that looks for it probably needs
     // it.
-    static bool is_withheld(const std::string& path);
+    bool is_withheld(const std::string& path) const;
 
  private:
+    struct ByHash {
+        using is_transparent = void;  // NOLINT(readability-identifier-naming)
+        using Key = std::pair<uint64_t, std::string_view>;
+        bool operator()(Key a, Key b) const { return a < b; }
+    };
+
     std::optional<std::string> real_path_of(const std::string& path) const;
     std::optional<Node> make_node(const std::string& path) const;
     bool is_hidden(const std::string& real) const;
@@ -103,7 +109,8 @@ class RealFiles {
     std::optional<std::string> project_;  // its real path
     OnOpened on_opened_;
     bool has_links_to_real_ = false;
-    std::map<std::string, std::optional<Node>> nodes_;
+    // By the hash and the path. Most paths begin alike, so comparing them first would be slow.
+    std::map<std::pair<uint64_t, std::string>, std::optional<Node>, ByHash> nodes_;
     std::map<std::string, Node> libraries_;  // outside the folders of runtimes
 };
 

@@ -32,7 +32,7 @@ std::optional<std::string> find_program(RealFiles& files, const ProcessSetup& se
         if (!path.starts_with('/')) path.insert(0, setup.working_folder + "/");
         const RealFiles::Found found = files.find(path, true, "");
         if ((found.node != nullptr && found.error == 0) || found.is_hidden() ||
-            RealFiles::is_withheld(found.path))
+            files.is_withheld(found.path))
             return path;
     }
     return std::nullopt;
