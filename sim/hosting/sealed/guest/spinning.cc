@@ -51,7 +51,8 @@ void step(const mcontext_t& state, uint64_t registers) {
     using Phase = Probe::Phase;
     ++probe.steps;
     if (probe.phase == Phase::Begins) {
-        probe = {Phase::FindsLoop, 0, static_cast<int>(silent_ticks * kStepsPerTick), registers, registers};
+        probe = {Phase::FindsLoop, 0, static_cast<int>(silent_ticks * kStepsPerTick), registers,
+                 registers};
     } else if (probe.phase == Phase::FindsLoop && registers == probe.first) {
         probe = {Phase::ChecksStack, 0, probe.steps, registers, probe.lowest, hash_of_stack(state)};
     } else if (probe.phase == Phase::ChecksStack && registers == probe.first) {
