@@ -12,7 +12,7 @@ import pymongo  # type: ignore[import]
 
 import lines
 
-NOT_PRIMARY, ALREADY_INITIALIZED = 10107, 23
+NOT_PRIMARY = 10107
 
 
 def connect(ip: str) -> Any:
@@ -24,16 +24,10 @@ def connect(ip: str) -> Any:
 def initiate(ips: list[str]) -> None:
     members = [{"_id": index, "host": ip} for index, ip in enumerate(ips)]
     admin = connect(ips[0]).admin
-    # Waiting here is cheaper than a new start of Python for each attempt.
-    while True:
-        try:
-            admin.command("replSetInitiate", {"_id": "rs", "members": members})
-            return
-        except pymongo.errors.PyMongoError as error:
-            if getattr(error, "code", None) == ALREADY_INITIALIZED:
-                return
-            print(error, flush=True)
-            time.sleep(0.5)
+    if "setName" not in admin.command("isMaster"):
+        admin.command("replSetInitiate", {"_id": "rs", "members": members})
+    while "primary" not in admin.command("isMaster"):
+        time.sleep(0.5)
 
 
 def answer_to(verb: str, key: str, *values: str) -> str:
