@@ -135,7 +135,7 @@ void ProcessCalls::end_process(SealedEnd& end) {
 }
 
 void ProcessCalls::on_end_of_child(const ProcessCalls& child) {
-    service_ = std::max(service_, child.service_);
+    service_of_children_ = std::max(service_of_children_, child.service());
     for (const std::string& feature : child.refused_) refuse(feature, 0);
 }
 
@@ -416,9 +416,8 @@ void ProcessCalls::note_wait(ProcessCall& call) {
 long ProcessCalls::on_result(ProcessCall& call, long result) {
     const SystemCall& asked = call.asked;
     if (call.file != nullptr && call.file->is_tcp) {
-        if (asked.number == SYS_listen) service_ = std::max(service_, Service::Listens);
-        if (asked.number == SYS_accept4) service_ = Service::Serves;
-        has_accepted_ |= asked.number == SYS_accept4;
+        if (asked.number == SYS_listen) own_service_ = std::max(own_service_, Service::Listens);
+        if (asked.number == SYS_accept4) own_service_ = Service::Serves;
     }
     if (asked.number == SYS_recvmsg) take_message(call);
     if (asked.number == SYS_io_getevents) take_aio_events(call, result);

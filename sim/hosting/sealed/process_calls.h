@@ -103,8 +103,8 @@ class ProcessCalls {
     // A script often only waits for its child, and then ends as that has.
     void on_end_of_child(const ProcessCalls& child);
     // Also counts the children that have ended.
-    Service service() const { return service_; }
-    bool has_accepted() const { return has_accepted_; }
+    Service service() const { return std::max(own_service_, service_of_children_); }
+    Service own_service() const { return own_service_; }
     uint64_t bytes_of_files() const { return static_cast<uint64_t>(linux_call_(kBytesOfFiles)); }
 
  private:
@@ -164,8 +164,8 @@ class ProcessCalls {
     std::map<int, rlimit> limits_;  // those that it has changed
 
     OutputLines::Begun begun_lines_;
-    Service service_ = Service::None;
-    bool has_accepted_ = false;
+    Service own_service_ = Service::None;
+    Service service_of_children_ = Service::None;
 
     // What it was recently told that Linux lacks, the latest last. If it fails now, that may be
     // why. The counts begin at the latest refusal.

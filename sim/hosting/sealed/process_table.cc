@@ -79,6 +79,7 @@ void ProcessTable::end(Entry& process, int code, int status) {
 }
 
 void ProcessTable::remove_tree(uint32_t number) {
+    signalled_trees_.erase(number);
     std::erase_if(entries_,
                   [&](const auto& each) { return each.second.number % kNumbersOfTrees == number; });
 }
@@ -147,12 +148,17 @@ void ProcessTable::wake_shared_futexes(const Entry& waker) {
 // The guest has checked the signal, and has added its code and its value.
 long ProcessTable::kill(Entry& caller, const SystemCall& call) {
     constexpr std::size_t kQueuedMax = 4096;
+    constexpr int kAskToEnd[] = {SIGTERM, SIGINT, SIGQUIT, SIGKILL};
     const int wanted = call.integer(0);
     long result = wanted == kInit ? -EPERM : -ESRCH;
     for (auto& [id, each] : entries_) {
         if (!is_meant(each, wanted, caller.group) || (wanted == -1 && id == caller.id)) continue;
         if (each.signals.size() >= kQueuedMax && call.integer(1) >= SIGRTMIN) return -EAGAIN;
         send(each, {call.integer(1), call.integer(2), caller.id, call.arguments[3]});
+        const uint32_t tree = each.number % kNumbersOfTrees;
+        if (tree != caller.number % kNumbersOfTrees &&
+            std::ranges::contains(kAskToEnd, call.integer(1)))
+            signalled_trees_.insert(tree);
         result = 0;
     }
     return result;

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -66,6 +67,10 @@ class ProcessTable {
     void remove_tree(uint32_t number);
     // With its zombies.
     long size_of_tree(uint32_t number) const;
+    // See SealedEnd. It holds until remove_tree.
+    bool was_signalled_from_outside(uint32_t number) const {
+        return signalled_trees_.contains(number);
+    }
     // Null if there is none.
     Entry* find(int id);
     std::vector<int> ids() const;
@@ -92,6 +97,7 @@ class ProcessTable {
     long change_group(Entry& caller, int id, int group);
 
     std::map<int, Entry> entries_;
+    std::set<uint32_t> signalled_trees_;
 };
 
 }  // namespace wavetank

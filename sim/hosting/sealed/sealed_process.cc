@@ -120,7 +120,10 @@ class ProcessTree final : public SealedProcess {
                 end.deed = fmt::format("starts {}, which {}", process.calls().program(), end.deed);
             return finish(std::move(end));
         }
-        if (process.calls().has_accepted()) last_id_of_service_ = tree_.table->last_id;
+        // A script that starts its server again, or only sleeps, must not hide a crash.
+        const Service service = process.calls().own_service();
+        if (service != Service::None && is_crash(end)) return finish(std::move(end));
+        if (service == Service::Serves) last_id_of_service_ = tree_.table->last_id;
         const auto parent = std::ranges::find(tree_.living, process.last_parent(), &Process::id);
         if (parent != tree_.living.end())
             return (*parent)->calls().on_end_of_child(process.calls());
@@ -143,6 +146,9 @@ class ProcessTree final : public SealedProcess {
         for (const auto& process : tree_.living) process->finish({EndKind::Signal, SIGKILL});
         tree_.living.clear();
         CHECK(tree_.table->size_of_tree(tree_.setup.number) == 0);
+        end.was_signalled_from_outside =
+            tree_.table->was_signalled_from_outside(tree_.setup.number);
+        tree_.table->remove_tree(tree_.setup.number);
         if (input_pipe_ >= 0) linux_call_(SYS_close, input_pipe_);
         tree_.output.finish(&end);
         end_ = std::move(end);

@@ -92,6 +92,8 @@ struct SealedEnd {
     // The end of its log, with newlines. Only `last_lines` can tell why it has ended.
     std::string survived_lines = {};
     std::string last_lines = {};
+    // Another tree of its table has sent it SIGTERM, SIGINT, SIGQUIT or SIGKILL at some time.
+    bool was_signalled_from_outside = false;
 };
 
 class SealedProcess {

@@ -117,6 +117,7 @@ static void serve_once(void) {
     const int listener = listen_on(7000);
     REQUIRE(connect_to(7000) >= 0 && accept(listener, NULL, NULL) >= 0);
     sleep(1);
+    if (strcmp(words[2], "abort") == 0) abort();
     exit((int)strtol(words[2], NULL, 10));
 }
 

@@ -53,6 +53,8 @@ TEST(ProcessTree, EndsWithItsDaemon) {
              {"sleep 100 & probe serve 5 &", "exits with status 5"},
              {"sleep 100 & (probe serve 5; exit 6) &", "exits with status 6"},
              {"sleep 100 & (sleep 1; exec probe abort) &", "is ended by SIGABRT"},
+             {"probe serve abort; sleep 100", "is ended by SIGABRT"},
+             {"probe abort; sleep 100", "still runs"},
              {"sleep 100 & probe serve 0", kExitsWell},
              {"probe serve 0; sleep 100 &", "still runs"},
          }) {
@@ -70,6 +72,11 @@ TEST(ProcessTree, SignalsAnotherOneOfItsMachine) {
     EXPECT_EQ(node.run(script("sleep 1; grep -qx sleep /proc/*/comm && kill -HUP $(cat pid)")),
               kExitsWell);
     EXPECT_EQ(server.end().value().code, 9);
+    EXPECT_FALSE(server.end().value().was_signalled_from_outside);
+
+    const SealedProcess& stopped = node.start(script("sleep 100 & echo $! >pid; wait"));
+    EXPECT_EQ(node.run(script("sleep 1; kill $(cat pid)")), kExitsWell);
+    EXPECT_TRUE(stopped.end().value().was_signalled_from_outside);
 }
 
 TEST(ProcessTree, NamesItsLimitAndAChildThatIsNotSimulated) {
