@@ -128,8 +128,9 @@ void Simulation::Impl::judge_commands(Checks& checks) {
     if (!judged.ok()) {
         findings_.unknown(kLinearizabilityRule, printable(what + ": " + judged.error().message));
     } else if (judged.value().verdict == Linearizability::Illegal) {
-        findings_.report(kWorkloadRule, printable(what + " is not linearizable\n" +
-                                                  judged.value().report.evidence));
+        findings_.report(kLinearizabilityRule,
+                         printable(what + " has no such order; its events are its lines\n" +
+                                   judged.value().report.evidence));
     } else if (judged.value().verdict == Linearizability::Unknown) {
         findings_.unknown(kLinearizabilityRule,
                           printable(what + " cannot be judged: " + judged.value().reason));

@@ -1,9 +1,11 @@
 #include "tools/runner/executable/executable_trial.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cctype>
+#include <chrono>
 #include <csignal>
 #include <iostream>
 
@@ -231,6 +233,17 @@ Error error_of_early_end(const ProcessEnd& end, bool is_maelstrom) {
         "write /app, as in /app/main.py or PYTHONPATH=/app. Allow other folders with --read."};
 }
 
+// Large servers need many seconds, in which nothing else is printed.
+std::function<void()> progress_on_terminal() {
+    using Clock = std::chrono::steady_clock;
+    return [began = Clock::now(), due = std::chrono::seconds(3)]() mutable {
+        if (Clock::now() < began + due || ::isatty(STDERR_FILENO) == 0) return;
+        std::cerr << fmt::format("the trial run of three servers has taken {} s so far\n",
+                                 due.count());
+        due *= 2;
+    };
+}
+
 Result<SystemSetup> try_in_worker(TrialDate date, Duration timeout, bool has_rounds = true) {
     const Executable executable = date.executable();
     const Result<ExecutableTraits> named = traits_of(executable);
@@ -239,8 +252,8 @@ Result<SystemSetup> try_in_worker(TrialDate date, Duration timeout, bool has_rou
     const auto run = [&](const RunTask&, const LiveReport& report) {
         return try_here(system, date, has_rounds, report).SerializeAsString();
     };
-    const TaskResult made =
-        run_in_one_worker({.timeout = timeout, .waits_for_slow_runs = true}, {.run = run});
+    const TaskResult made = run_in_one_worker({.timeout = timeout, .waits_for_slow_runs = true},
+                                              {.run = run, .tick = progress_on_terminal()});
     const auto result = message_in<worker::TriedExecutable>(made.result);
     if (const auto* end = std::get_if<ProcessEnd>(&result)) {
         if (end->signal != 0) std::raise(end->signal);

@@ -61,7 +61,7 @@ std::string_view line_of_uncaught_error(std::string_view output) {
         const std::string_view name = line.substr(0, line.find_first_of(": "));
         if (!name.ends_with("Error") && !name.ends_with("Exception")) continue;
         if (i + 1 == lines.size() || lines[i + 1].starts_with("    at ") ||
-            lines[i + 1].starts_with("\tat "))
+            lines[i + 1].starts_with("\tat ") || lines[i + 1].starts_with("Usage:"))
             return line;
     }
     return {};

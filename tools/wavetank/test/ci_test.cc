@@ -55,7 +55,8 @@ class CiTest : public ProgramFolder {
     }
 };
 
-constexpr std::array kTestScripts = {"test_scenarios.sh", "test_application.sh", "test_raft.sh", "test_executable.sh"};
+constexpr std::array kTestScripts = {"test_scenarios.sh", "test_application.sh", "test_raft.sh",
+                                     "test_executable.sh"};
 
 // Two expectations that fail at different times.
 constexpr const char* kTwoWrongSteps = R"(story: "x" duration: "1s"

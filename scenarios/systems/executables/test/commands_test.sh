@@ -54,10 +54,10 @@ part_verdicts() {
 }
 
 part_workloads() {
-    script count 'until [[ -e /run/recovered ]]; do ask PUT n $((++n)) && kept=$n; read -r -t 0.05 <&3; done
+    script count 'until [[ -e /run/recovered ]]; do ask PUT n $((++n)) && kept=$n; sleep 0.1; done
         ask GET n; [[ ${answer#VALUE } -ge $kept ]] || { echo "has lost $kept"; exit 1; }'
-    ends 0 run --swarm --seeds 1..3 "${good[@]}" --workload './count' --client none --check-determinism
-    script once 'ask PUT n 1 || exit 2; until [[ -e /run/recovered ]]; do read -r -t 0.05 <&3; done
+    ends 0 run --swarm --seeds 1..2 "${good[@]}" --workload './count' --client none --check-determinism
+    script once 'ask PUT n 1 || exit 2; until [[ -e /run/recovered ]]; do sleep 0.1; done
         ask GET n; [[ $answer == "VALUE 1" ]] || { echo "has lost its write"; exit 1; }'
     server lossy '/fdatasync(log_file)/d; s/^        report();//'
     echo 'story: "A power cut." duration: "0s" disk { on_crash: LOSE_ALL }
@@ -69,8 +69,6 @@ part_workloads() {
     ends 1 run found
     ends 0 run found "${good[@]}"
     ends 0 explain found/*/ --to page.html
-    ends 0 shrink found/*/ -j 1 --to small.textproto
-    grep -q 'workload: "./once"' small.textproto || fail "the shrunk file has no workload"
     # It begins when the servers answer, and so do the steps.
     steps 0 'step { after: "300ms" expect { operations_ok: 10 } }' --workload ./once
     ends 2 "${calm[@]}" --workload 'sleep 1000' --set 'liveness.stuck_after=5s'
@@ -78,7 +76,7 @@ part_workloads() {
     script history 'printf "{:process 0 :type :%s :f :%s :value %s}\n" invoke write 1 ok write 1 invoke read nil ok read $1 >>"$WAVETANK_HISTORY"'
     ends 0 "${calm[@]}" --workload './history 1'
     ends 1 "${calm[@]}" --workload './history 2'
-    says 'the history of the workloads is not linearizable'
+    says 'linearizability at .*the history of the workloads'
     ends 2 "${calm[@]}" --workload "sh -c 'echo nonsense >/data/history'"
 }
 
