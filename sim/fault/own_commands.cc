@@ -121,6 +121,7 @@ void OwnCommands::release_disk(Copy& copy) {
 }
 
 void OwnCommands::on_end(const CopyRef& copy, const CommandEnd& end) {
+    if (copy->has_ended) return;
     copy->last = end;
     world_.note(static_cast<uint64_t>(end.kind));
     tell(*copy, end.deed);
@@ -156,15 +157,20 @@ void OwnCommands::judge(const Copy& copy) {
     }
 }
 
-// A fault may go on, unless it keeps a server down.
+// Nobody waits for a fault any longer, unless it keeps a server down.
 void OwnCommands::limit_time(const CopyRef& copy) {
     agenda_.at(world_.now() + judging_.patience, [this, copy] {
-        if (copy->has_ended || (copy->role == CommandRole::Fault && !copy->stop)) return;
+        if (copy->has_ended) return;
         const bool has_failed = copy->last.kind != EndKind::Succeeded;
         const std::string time = to_string(judging_.patience);
+        if (copy->role == CommandRole::Fault && !copy->stop)
+            return on_end(copy, {EndKind::Failed, "has not ended within " + time});
         std::string why = fmt::format("{} has not ended within {}", copy->name, time);
         if (copy->role == CommandRole::Workload) {
-            why += " after the recovery; it must end when the file /run/recovered exists";
+            why +=
+                " after the recovery; it must end when the file /run/recovered exists, which only "
+                "the "
+                "machine of the commands has";
         } else if (copy->role == CommandRole::Setup && has_failed) {
             why = fmt::format("{} has not succeeded within {}; it {}", copy->name, time,
                               with_last_lines(copy->last));

@@ -85,14 +85,16 @@ bool Simulation::Impl::may_heal() {
     return false;
 }
 
-// For a cluster that serves again. The workloads see all its servers, and the end of the faults.
+// For a cluster that serves again. The fault commands end first.
 bool Simulation::Impl::have_workloads_ended() {
     if (commands_ == nullptr) return true;
     OwnCommands& commands = faults_.commands();
-    if (commands.running(CommandRole::Workload) + commands.running(CommandRole::Fault) == 0)
-        return true;
+    if (commands.running(CommandRole::Fault) > 0) return false;
+    if (commands.running(CommandRole::Workload) == 0) return true;
     served_again_ = served_again_.value_or(world_.now());
-    return world_.now() >= *served_again_ + settling_time(setup_) && commands.end_workloads();
+    // Without clients, nothing has shown that.
+    const Duration wait = can_.serves_clients ? failover_time(setup_) : settling_time(setup_);
+    return world_.now() >= *served_again_ + wait && commands.end_workloads();
 }
 
 void Simulation::Impl::end_with_checks() {
@@ -106,18 +108,27 @@ void Simulation::Impl::end_with_checks() {
     }
     // Few servers show that they have caught up.
     agenda_.at(world_.now() + settling_time(setup_), [this, &checks] {
-        faults_.commands().run_in_order(CommandRole::Check, checks,
-                                        [this] { phase_ = Phase::Over; });
+        faults_.commands().run_in_order(CommandRole::Check, checks, [this] {
+            // A check on its disk has restarted a server, which may not get far.
+            Instant end = world_.now();
+            for (uint32_t i = 0; i < world_.servers(); ++i)
+                end = std::max(end, world_.node(i).started_at() + settling_time(setup_));
+            agenda_.at(end, [this] { phase_ = Phase::Over; });
+        });
     });
 }
 
-// For a run that has come to its end.
+// Also for a run that a known failure has ended.
 void Simulation::Impl::judge_commands(Checks& checks) {
     const OwnCommands& commands = faults_.commands();
     for (const std::string& name : commands.passed()) checks.made(name);
     if (!commands.assertions().empty()) checks.made("the assertions of the Antithesis SDK");
-    if (!can_.serves_clients && commands.passed().empty() && findings_.kept().empty() &&
-        findings_.known().empty()) {
+    const Executable& executable = setup_.system.executable;
+    if (phase_ != Phase::Over || cut_short_ || findings_.ends_run()) {
+        if (!executable.checks.empty() || commands.running(CommandRole::Workload) > 0)
+            checks.skipped("all your workloads and checks", "the run has ended early");
+    } else if (!can_.serves_clients && commands.passed().empty() && findings_.kept().empty() &&
+               findings_.known().empty()) {
         findings_.unknown(kJudgementRule,
                           "with --client none and without a workload or check, nothing was tested");
     }

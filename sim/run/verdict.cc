@@ -290,6 +290,7 @@ std::vector<Check> Simulation::Impl::judge() {
     // A cluster that stops may also have lost a write, which is worse.
     if ((over || options_.judges_history_so_far) && !findings_.unsafe()) {
         judge_history(checks);
+        if (commands_ != nullptr) judge_commands(checks);
     } else {
         checks.skipped(kCheckOfHistory, cut_off);
     }

@@ -220,6 +220,8 @@ inline void check_fields(const Block& block, RunCommand* run) {
         block.missing("run has no command; add setup, workload, fault or check");
     } else if (run->command().empty()) {
         block.error(role.c_str(), fmt::format("{} is empty; give a command", role));
+    } else if (run->fault && (block.has("removes") || run->restores)) {
+        block.error("fault", "a fault may fail, so it cannot remove or restore; make it a setup");
     }
 }
 

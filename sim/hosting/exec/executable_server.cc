@@ -43,6 +43,8 @@ class NoLink final : public ServerLink {
 
 ExecutableServer::ExecutableServer(FullHost* host, ExecutableRun& run, const std::string& command)
     : host_(host), run_(run), status_(run.plan.status, host->id, host->servers, run.printed) {
+    // It may have begun with damaged files.
+    has_disk_error_ = run.machines->world().node(host->id - 1).goes_on_after_error();
     read_wall_clock();
     const auto other = run.other_commands.find(host->id);
     start(server_, other != run.other_commands.end() ? other->second : command);
@@ -269,11 +271,11 @@ void ExecutableServer::on_end(const SealedProgram& program) {
     if (!is_own) exit_as_unknown(words, program.last_lines());
     World& world = run_.machines->world();
     const uint32_t position = host_->id - 1;
-    if (has_disk_error_ || world.node(position).goes_on_after_error()) {
+    if (has_disk_error_ && world.node(position).goes_on_after_error()) {
         stop(end.deed + " after an error of its disk");
         return wt_stop(host_);
     }
-    if (world.standing(position) == World::Standing::Outside) {
+    if (world.standing(position) == World::Standing::Outside && end.kind == SealedEnd::Kind::Exit) {
         stop(end.deed + " after its removal");
         return run_.machines->agenda().at(world.now(), [&world, position] {
             if (world.node(position).running())

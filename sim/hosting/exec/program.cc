@@ -16,9 +16,10 @@ constexpr std::size_t kEarlierLinesKept = 12;
 // A runtime prints the reason of a crash first, and then perhaps a stack for each thread.
 constexpr std::size_t kLinesKeptMax = kEarlierLinesKept + 200;
 
-// Wavetank itself exits with 2 if it cannot tell. So do most programs after a wrong option. A shell
-// exits with the other two if it cannot start a program.
-constexpr int kStatusesWithoutVerdict[] = {2, 126, 127};
+// Wavetank itself exits so if it cannot tell, and so do most programs after a wrong option.
+constexpr int kStatusWithoutVerdict = 2;
+// A shell exits so if it cannot start a program.
+constexpr int kStatusesOfMissingProgram[] = {126, 127};
 
 CommandEnd end_of_command(const SealedProgram& program) {
     using enum CommandEnd::Kind;
@@ -26,10 +27,14 @@ CommandEnd end_of_command(const SealedProgram& program) {
     const bool exits = end.kind == SealedEnd::Kind::Exit;
     if (!exits && end.kind != SealedEnd::Kind::Signal)
         exit_as_unknown(program.name() + " " + end.deed, program.last_lines());
+    if (exits && std::ranges::contains(kStatusesOfMissingProgram, end.code)) {
+        exit_as_unknown(fmt::format("{} lacks a program: it {}", program.name(), end.deed),
+                        program.last_lines());
+    }
     if (exits && end.code == 0) return {Succeeded, end.deed};
     if (const std::string lack = program.lack_of_feature(); !lack.empty())
         return {CannotTell, lack, program.last_lines()};
-    const bool cannot_tell = exits && std::ranges::contains(kStatusesWithoutVerdict, end.code);
+    const bool cannot_tell = exits && end.code == kStatusWithoutVerdict;
     return {cannot_tell ? CannotTell : Failed, end.deed, program.last_lines()};
 }
 

@@ -57,6 +57,13 @@ std::vector<Reach> reach_of(const LoadedScenario& scenario,
     } else if (!origin.upgrade.empty()) {
         all.push_back({"command", "an upgraded server runs", origin.upgrade});
     }
+    for (const Step& step : scenario.setup.timeline) {
+        const auto* run = step.action ? std::get_if<RunCommand>(&*step.action) : nullptr;
+        const auto* restart = step.action ? std::get_if<Restart>(&*step.action) : nullptr;
+        if (run == nullptr && (restart == nullptr || !restart->command)) continue;
+        const Reach reach{"command", "a step runs", run ? run->command() : *restart->command};
+        if (!std::ranges::contains(all, reach)) all.push_back(reach);
+    }
     for (const LoadedScenario& variant : variants) {
         for (const Reach& each : reach_of(variant, {})) {
             if (!std::ranges::contains(all, each)) all.push_back(each);

@@ -38,6 +38,11 @@ part_verdicts() {
     says 'found VALUE 7'
     ends 2 "${calm[@]}" --check "sh -c 'echo no idea; exit 2'"
     says 'no idea'
+    ends 1 "${calm[@]}" --check "sh -c 'kill -ABRT \$\$'"
+    says SIGABRT
+    ends 2 "${calm[@]}" --check "sh -c /app/missing"
+    printf '#!/bin/sh\n[ ! -e broken ] && exec /app/good "$@"\n' >picky && chmod +x picky
+    ends 1 run calm.textproto --seed 1 --exec "./picky $words" --check 'WAVETANK_ON=disk touch broken'
     ends 2 "${calm[@]}" --check ./missing
     says "the check './missing' does not start"
     ends 64 "${calm[@]}" --setup "sh -c 'echo no such user; exit 1'"
@@ -99,6 +104,12 @@ part_steps() {
     local served='step { when { operations_ok: 3 } }'
     steps 1 "$served"' step { run { check: "false" } }'
     says "the check 'false'"
+    steps 2 'step { run { fault: "sh -c /app/missing" } }'
+    steps 0 "$served"' step { run { fault: "sh -c \"touch busy; sleep 3; rm busy\"" } }' --check 'test ! -e busy'
+    # A workload starts again with its server.
+    steps 1 "$served"' step { run { workload: "WAVETANK_ON=server sh -c \"test ! -e seen && touch seen && sleep 2\"" target { servers: 1 } } }
+        step { after: "1s" crash { target { servers: 1 } cause: KILL } }'
+    says 'workload at'
     # A stopped server keeps what a command writes, also across a power cut.
     steps 0 "$served"' step { crash { target { servers: 2 } } }
         step { run { setup: "WAVETANK_ON=server sh -c \"echo 1 >note\"" target { servers: 2 } } }
@@ -122,11 +133,15 @@ part_steps() {
     steps 1 "$spare"' step { after: "2s" wait {} }'
     says 'server 4 exits'
     steps 0 "$spare"' step { run { setup: "true" removes { servers: 4 } } } step { after: "2s" wait {} }'
-    # The cluster goes back to empty disks.
-    local wipe='clients { mix { get: 1 put: 1 } think { constant: "10ms" } } step { mark { name: "backup" } } step { when { operations_ok: 30 } lose_disk { target { all: true } } }'
+    # The cluster goes back to empty disks. Only what was written after the mark may be lost.
+    local marks='clients { mix { get: 1 put: 1 } think { constant: "10ms" } } step { mark { name: "early" } }
+        step { when { operations_ok: 30 } mark { name: "late" } } step { lose_disk { target { all: true } } }'
     local again='step { restart { target { all: true } } } step { after: "2s" wait {} }'
-    steps 1 "$wipe $again"
-    steps 0 "$wipe"' step { run { setup: "true" restores: "backup" } } '"$again"
+    steps 1 "$marks"' step { run { setup: "true" restores: "late" } } '"$again"
+    says linearizability
+    steps 0 "$marks"' step { run { setup: "true" restores: "early" } } '"$again"
+    ends 0 check steps.textproto
+    says 'a step runs: true'
     ends 64 run steps.textproto --seed 1
     says 'an executable'
 }
