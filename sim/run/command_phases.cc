@@ -122,6 +122,9 @@ void Simulation::Impl::end_with_checks() {
 void Simulation::Impl::judge_commands(Checks& checks) {
     const OwnCommands& commands = faults_.commands();
     for (const std::string& name : commands.passed()) checks.made(name);
+    for (const auto& [command, runs] : commands.faults()) {
+        if (runs.has_succeeded) checks.made(printable(fmt::format("the fault '{}'", command)));
+    }
     if (!commands.assertions().empty()) checks.made("the assertions of the Antithesis SDK");
     const Executable& executable = setup_.system.executable;
     if (phase_ != Phase::Over || cut_short_ || findings_.ends_run()) {

@@ -30,3 +30,5 @@ foreach(part limits hidden clocks dates repeats crashes)
     add_test(NAME executable_world_${part}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/world_test.sh ${part} $<TARGET_FILE:wavetank>)
 endforeach()
+add_test(NAME packaged_etcd COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/../servers/etcd/test.sh $<TARGET_FILE:wavetank>)
+set_tests_properties(packaged_etcd PROPERTIES SKIP_RETURN_CODE 77)

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <csignal>
 #include <ctime>
 
 #include "core/base/check.h"
@@ -25,6 +26,7 @@ constexpr std::size_t kShownLineBytesMax = 400;
 // After that many, an answer that was not understood explains no lack of progress. One is too few,
 // because the recovery tries a small write between two attempts of a large one.
 constexpr int kDoneInARowMin = 4;
+constexpr int kStopSignals[] = {SIGTERM, SIGINT, SIGQUIT, SIGKILL};
 constexpr long kSendingCalls[] = {SYS_write,   SYS_writev,   SYS_sendto,
                                   SYS_sendmsg, SYS_sendmmsg, SYS_sendfile};
 
@@ -275,12 +277,19 @@ void ExecutableServer::on_end(const SealedProgram& program) {
         stop(end.deed + " after an error of its disk");
         return wt_stop(host_);
     }
-    if (world.standing(position) == World::Standing::Outside && end.kind == SealedEnd::Kind::Exit) {
-        stop(end.deed + " after its removal");
-        return run_.machines->agenda().at(world.now(), [&world, position] {
-            if (world.node(position).running())
-                world.node(position).set_crash_cause(CrashCause::Kill);
+    const bool is_removed = world.standing(position) == World::Standing::Outside;
+    const bool exits = end.kind == SealedEnd::Kind::Exit;
+    const bool obeys =
+        end.was_signalled_from_outside && (exits || std::ranges::contains(kStopSignals, end.code));
+    if (obeys || (is_removed && exits)) {
+        stop(end.deed + (obeys ? " after a signal from a command" : " after its removal"));
+        // As its supervisor would, this starts a member again.
+        const uint32_t life = world.node(position).incarnation();
+        return run_.machines->agenda().at(world.now(), [&world, position, life] {
+            if (world.node(position).incarnation() != life) return;
+            world.node(position).set_crash_cause(CrashCause::Kill);
             world.crash(position);
+            world.start(position);
         });
     }
     if (const std::string lack = program.lack_of_feature(); !lack.empty())

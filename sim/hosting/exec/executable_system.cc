@@ -153,10 +153,11 @@ void ExecutableSystem::add_checks_of_patterns(std::vector<wt_check>* all) const 
 
 std::vector<wt_check> ExecutableSystem::checks() {
     std::vector<wt_check> all = {{"that no server crashes", nullptr, 0}};
-    if (!run_->traits.cas) all.push_back({"compare-and-set", "the server does not have it", 0});
+    if (!run_->traits.cas && !run_->traits.lacks_clients)
+        all.push_back({"compare-and-set", "the server does not have it", 0});
     if (!run_->traits.syncs_files)
         all.push_back({"errors of disks", "the server has synced no file in the trial run", 0});
-    if (run_->facts.states.size() > 1 && !run_->traits.replicates) {
+    if (run_->facts.states.size() > 1 && !run_->traits.replicates && !run_->traits.lacks_clients) {
         all.push_back({"that every server lives",
                        "no server has sent anything to another one in the trial run", 0});
     }

@@ -11,7 +11,7 @@ set(long_tests
     "ProductionCore.IsAcceptedW.*" "slow_(entries_held_up|one_instant)"
     "threads_(raft_passes_and_repeats|library_that_spins_at_entry)" "saved_(libraries|new_process)"
     "student_(early_findings|retry_loop|size_limit|without_effect)" SystemTest.ShrunkScenariosArePossible
-    executable_habits_swarm every_field_Executable
+    executable_habits_swarm every_field_Executable packaged_etcd
     Defaults.AnOmittedFieldMeansItsDefault LinearizabilityRandom.EnginesAgreeWithEachOther)
 # Other projects: those of users, other Rafts and programs, and earlier releases.
 list(APPEND long_tests

@@ -82,7 +82,7 @@ Observed observe(const SystemSetup& system, TrialDate& date, bool has_rounds,
         } else {
             seen.clients = try_without_clients(setup, simulation, seen.facts);
         }
-        const Instant rested = simulation.time_of_next_event() + kRest;
+        const Instant rested = simulation.now() + kRest;
         // A server may start later than the majority.
         const auto is_over = [&](Instant now) {
             const std::size_t senders = seen.facts.senders.size();

@@ -45,7 +45,8 @@ bool lacks_admin_requests(const SystemSetup& system) {
 }
 
 std::string cure_for_admin_requests(const SystemSetup& system) {
-    return system.is_executable() ? "write an adapter (docs/own-raft.md)" : "export wavetank_order";
+    return system.is_executable() ? "write steps with your own commands (docs/workloads.md)"
+                                  : "export wavetank_order";
 }
 
 }  // namespace

@@ -106,6 +106,12 @@ part_steps() {
     says "the check 'false'"
     steps 2 'step { run { fault: "sh -c /app/missing" } }'
     steps 0 "$served"' step { run { fault: "sh -c \"touch busy; sleep 3; rm busy\"" } }' --check 'test ! -e busy'
+    # A server that a command stops has not crashed.
+    printf '#!/bin/sh\necho $$ >/run/pid\nexec /app/good "$@"\n' >with_id && chmod +x with_id
+    echo 'story: "A stop." duration: "2s" step { at: "1s" run { target { servers: 1 }
+        fault: "WAVETANK_ON=server sh -c \"kill $(cat /run/pid)\"" } }' >stop.textproto
+    ends 0 replay stop.textproto --seed 1 --narrate --exec "./with_id $words"
+    says 'SIGTERM after a signal from a command'
     # A workload starts again with its server.
     steps 1 "$served"' step { run { workload: "WAVETANK_ON=server sh -c \"test ! -e seen && touch seen && sleep 2\"" target { servers: 1 } } }
         step { after: "1s" crash { target { servers: 1 } cause: KILL } }'
