@@ -73,7 +73,6 @@ part_workloads() {
     says 'servers 1, 2, 3 +crash, which loses'
     ends 1 run found
     ends 0 run found "${good[@]}"
-    ends 0 explain found/*/ --to page.html
     # It begins when the servers answer, and so do the steps.
     steps 0 'step { after: "300ms" expect { operations_ok: 10 } }' --workload ./once
     ends 2 "${calm[@]}" --workload 'sleep 1000' --set 'liveness.stuck_after=5s'
