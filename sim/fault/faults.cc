@@ -255,6 +255,7 @@ void Faults::act(const Restart& restart) {
 }
 
 void Faults::run(const RunCommand& command, const OwnCommands::Done& done) {
+    if (world_.commands() == nullptr) return note_unsupported("commands beside an executable");
     const bool has_target = command.target != Target();
     const std::vector<uint32_t> servers =
         has_target ? resolve(command.target) : std::vector<uint32_t>();

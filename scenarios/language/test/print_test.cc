@@ -299,6 +299,12 @@ step { always { holds { key { name: "x" exists: true } } also_in_recovery: true 
 step { label: "quiet" stop_clients {} }
 step { start_clients {} }
 step { stop_nemesis {} }
+step { mark { name: "copy" } }
+step { run { setup: "./a" removes { servers: [2] } restores: "copy" } }
+step { when { logs: "b*" } run { workload: "./b" } }
+step { when { server { target { servers: [1] } logs: "c" } since_mark: true } run { fault: "./c" } }
+step { run { check: "./d" target { last_to_log: "d" } } }
+step { restart { target { servers: [2] } command: "./e" } }
 step { start_nemesis {} }
 step { after: "1s" wait {} }
 step { when { no_leader: true } }
@@ -368,6 +374,7 @@ nemesis {
     fail_disk_call: 25
     old_messages: 26
     leader_returns: 27
+    command: 29
     majority_rounds: 28
     crash_at_writes: 5
     ambush: "25%"
@@ -455,7 +462,8 @@ constexpr const char* kOrigin = R"(origin { system: "a.so" upgrade: "b.so" direc
     start_time: "2s" failover_time: "3s" needs: "votes" })";
 constexpr const char* kExecutable =
     R"( executable { command: "./e" client: "http:80" client_command: "./f"
-    http: "ok=200" status: "{term}" read: "/g" })";
+    http: "ok=200" status: "{term}" read: "/g" setup: "./h" workload: "./i" fault: "./j"
+    check: "./k" })";
 
 TEST(Print, AnOriginIsWrittenAsItWasRead) {
     for (const char* block : {kOrigin, kExecutable}) {

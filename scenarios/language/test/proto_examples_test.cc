@@ -164,7 +164,8 @@ std::vector<ActionExample> examples_of_actions() {
         }
         std::smatch match;
         if (!std::regex_search(line, match, declaration)) continue;
-        examples.push_back({match[1].str(), steps});
+        // It needs an executable, so the test executable_commands_steps runs it.
+        if (match[1] != "run") examples.push_back({match[1].str(), steps});
         steps.clear();
     }
     return examples;
