@@ -4,6 +4,22 @@
 #include "scenarios/generate/swarm_parts.h"
 
 namespace wavetank {
+namespace {
+
+// No other copy hides what a single server loses, and it serves nobody while it is down. So it
+// crashes often and briefly, while writes to many keys are under way.
+void crash_alone(Setup* setup) {
+    const Duration timeout = setup->options.election_timeout_max;
+    setup->nemesis = {.interval = uniform(timeout, timeout * 3),
+                      .duration = uniform({}, timeout / 10),
+                      .wait_for_answer = setup->nemesis->wait_for_answer,
+                      .crash = 1};
+    setup->duration = timeout * 16;
+    setup->workload.keys = 32;
+    setup->workload.think = uniform({}, milliseconds(40));
+}
+
+}  // namespace
 
 uint64_t percent_for_commands(const SystemSetup& system) {
     if (!system.can().serves_clients) return 85;
@@ -14,7 +30,7 @@ uint64_t percent_for_commands(const SystemSetup& system) {
 }
 
 void draw_for_commands(Draws& draws, const SystemSetup& system, Setup* setup) {
-    constexpr uint32_t kSizes[] = {1, 3, 3, 3, 3, 3, 3, 5};
+    constexpr uint32_t kSizes[] = {1, 1, 3, 3, 3, 3, 3, 5};
     constexpr CrashRule kRules[] = {CrashRule::LoseAll, CrashRule::Torn};
     constexpr Duration kTimeout = milliseconds(500);
     setup->servers = draws.one_of("commands.servers", kSizes);
@@ -47,7 +63,8 @@ void draw_for_commands(Draws& draws, const SystemSetup& system, Setup* setup) {
             draws.happens(std::string("commands.") + fault.name, 35))
             nemesis.*fault.weight = 1;
     }
-    if (!has_faults(nemesis) || setup->servers == 1) nemesis.crash = 1;
+    if (!has_faults(nemesis)) nemesis.crash = 1;
+    if (setup->servers == 1) crash_alone(setup);
     if (draws.happens("commands.ambush", 50)) nemesis.ambush = Ratio::of(1, 2);
     follow_server_times(system, setup);
 }

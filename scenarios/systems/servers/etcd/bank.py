@@ -1,5 +1,8 @@
 #!/usr/bin/python3 -IS
-"""Transactions over two keys keep a bank's total. Usage: bank.py open|move|move-unguarded IP,IP,..."""
+"""Transactions over two keys keep a bank's total.
+
+usage: bank.py open|move|move-unguarded IP,IP,...
+"""
 
 import base64
 import http.client
@@ -31,7 +34,7 @@ def call(method: str, body: dict[str, Any]) -> Any:
 
 
 def write(guards: list[dict[str, Any]], balances: dict[str, int]) -> bool:
-    puts = [{"request_put": {"key": key, "value": encode(value)}} for key, value in balances.items()]
+    puts = [{"request_put": {"key": key, "value": encode(n)}} for key, n in balances.items()]
     return bool(call("txn", {"compare": guards, "success": puts}).get("succeeded"))
 
 
@@ -42,10 +45,12 @@ def audit_and_move() -> None:
         print(f"the balances {list(balances.values())} do not add up to {TOTAL}", flush=True)
         os._exit(1)
     pair, amount = random.sample(rows, 2), random.randint(1, 9)
-    guards = [{"key": row["key"], "target": "MOD", "mod_revision": row["mod_revision"]} for row in pair]
+    guards = [{"key": row["key"], "target": "MOD", "mod_revision": row["mod_revision"]}
+              for row in pair]
     payer, payee = (row["key"] for row in pair)
     time.sleep(random.uniform(0, 0.4))  # Lets the other teller come between.
-    if write(guards if MODE == "move" else [], {payer: balances[payer] - amount, payee: balances[payee] + amount}):
+    changed = {payer: balances[payer] - amount, payee: balances[payee] + amount}
+    if write(guards if MODE == "move" else [], changed):
         moves.append(payer)
 
 
@@ -62,7 +67,8 @@ def teller() -> None:
 
 if MODE == "open":
     # The guard keeps a late copy of this request from resetting the accounts.
-    write([{"key": encode(ACCOUNTS[0]), "target": "VERSION", "version": 0}], {encode(a): 100 for a in ACCOUNTS})
+    write([{"key": encode(ACCOUNTS[0]), "target": "VERSION", "version": 0}],
+          {encode(a): 100 for a in ACCOUNTS})
 else:
     other = threading.Thread(target=teller)
     other.start()

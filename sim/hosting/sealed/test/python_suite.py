@@ -3,7 +3,8 @@
 
 usage: python_suite.py RUN_SEALED [MODULE...]
 
-Only the tests that pass on the real Linux count. Sealed, each must pass too, skip itself, or end as UNKNOWN.
+Only the tests that pass on the real Linux count. Sealed, each must pass too, skip itself,
+or end as UNKNOWN.
 Anything else is a false answer, except in one test named below.
 The real run has no privileges, and uses only the loopback.
 """
@@ -18,21 +19,25 @@ import sys
 import tempfile
 import unittest
 
-MODULES = ["os", "posix", "socket", "signal", "threading", "select", "selectors", "poll", "epoll", "subprocess",
-           "fcntl", "mmap", "time", "resource", "fork1", "wait3", "wait4", "popen", "tempfile", "fileio"]
+MODULES = ["os", "posix", "socket", "signal", "threading", "select", "selectors", "poll", "epoll",
+           "subprocess", "fcntl", "mmap", "time", "resource", "fork1", "wait3", "wait4", "popen",
+           "tempfile", "fileio"]
 PERCENT_AS_ON_LINUX_MIN = 97
-# It needs a switch of threads within a loop that counts its rounds. Computation takes no simulated time.
+# It needs a switch of threads within a loop that counts its rounds. Computation takes no
+# simulated time.
 NEEDS_TIME_FOR_COMPUTATION = "test.test_threading.InterruptMainTests.test_can_interrupt_tight_loops"
 MARK = "@@"
 NOBODY = 65534
 
 
 def stay_on_loopback(event, arguments):
-    if event == "socket.__new__" and arguments[1] not in (-1, socket.AF_UNIX, socket.AF_INET, socket.AF_INET6):
+    if event == "socket.__new__" and arguments[1] not in (
+            -1, socket.AF_UNIX, socket.AF_INET, socket.AF_INET6):
         raise OSError(errno.EAFNOSUPPORT, "not part of this comparison")
     if event in ("socket.connect", "socket.sendto", "socket.sendmsg", "socket.getnameinfo"):
         host = arguments[-1][0] if isinstance(arguments[-1], tuple) and arguments[-1] else None
-    elif event in ("socket.getaddrinfo", "socket.gethostbyname", "socket.gethostbyaddr", "socket.sethostname"):
+    elif event in ("socket.getaddrinfo", "socket.gethostbyname", "socket.gethostbyaddr",
+                   "socket.sethostname"):
         host = arguments[0]
     else:
         return
@@ -41,7 +46,8 @@ def stay_on_loopback(event, arguments):
 
 
 class Results(unittest.TestResult):
-    """Prints a line for each test. The first failure ends the process, so that Wavetank can name a refusal."""
+    """Prints a line for each test. The first failure ends the process, so that Wavetank can
+    name a refusal."""
 
     def startTest(self, test):
         self.outcome = "passes"
@@ -65,7 +71,8 @@ class Results(unittest.TestResult):
 
 
 def tests_in(suite):
-    return [test for each in suite for test in (tests_in(each) if isinstance(each, unittest.TestSuite) else [each])]
+    return [test for each in suite
+            for test in (tests_in(each) if isinstance(each, unittest.TestSuite) else [each])]
 
 
 def run_inside(module, last):
@@ -76,20 +83,25 @@ def run_inside(module, last):
     tests = tests_in(unittest.defaultTestLoader.loadTestsFromName(f"test.test_{module}"))
     results = Results()
     results.output = os.dup(1)
-    unittest.TestSuite(sorted((test for test in tests if test.id() > last), key=lambda test: test.id())).run(results)
+    left = sorted((test for test in tests if test.id() > last), key=lambda test: test.id())
+    unittest.TestSuite(left).run(results)
 
 
 def outcomes_of(module, runner):
     """`runner` is empty for the real Linux."""
     outcomes, last = {}, ""
-    user = {"user": NOBODY, "group": NOBODY, "extra_groups": []} if os.getuid() == 0 and not runner else {}
+    is_root = os.getuid() == 0 and not runner
+    user = {"user": NOBODY, "group": NOBODY, "extra_groups": []} if is_root else {}
     while True:
-        with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile("w+", errors="replace") as output:
+        with tempfile.TemporaryDirectory() as folder, \
+                tempfile.TemporaryFile("w+", errors="replace") as output:
             os.chmod(folder, 0o777)
             with open(__file__) as source:
-                subprocess.run([*runner, sys.executable, "-c", source.read(), "--inside", module, last],
-                               stdin=subprocess.DEVNULL, stdout=output, stderr=output, cwd=folder, timeout=900,
-                               env={"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8"}, start_new_session=True, **user)
+                subprocess.run(
+                    [*runner, sys.executable, "-c", source.read(), "--inside", module, last],
+                    stdin=subprocess.DEVNULL, stdout=output, stderr=output, cwd=folder, timeout=900,
+                    env={"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8"}, start_new_session=True,
+                    **user)
             output.seek(0)
             lines = [line.rstrip() for line in output if line.strip()]
         marked = dict(line.split(" ", 2)[1:] for line in lines if line.startswith(MARK))
@@ -120,7 +132,8 @@ def main(runner, *modules):
                 if outcome != "passes":
                     print(f"{kind:8} {test} {outcome}", flush=True)
     percent = 100 * counts["as on Linux"] / sum(counts.values())
-    print(", ".join(f"{count} {kind}" for kind, count in counts.items()) + f": {percent:.1f} % as on Linux")
+    print(", ".join(f"{count} {kind}" for kind, count in counts.items())
+          + f": {percent:.1f} % as on Linux")
     return 0 if counts["false"] == 0 and percent >= PERCENT_AS_ON_LINUX_MIN else 1
 
 
