@@ -34,9 +34,9 @@ std::string with_last_lines(const CommandEnd& end) {
 
 // Failures with the same words, but other numbers, have one cause.
 void report_by_words(Findings& findings, std::string_view rule, std::string words,
-                     std::string message, Subject subject) {
+                     const std::string& message, Subject subject) {
     std::erase_if(words, [](char each) { return each >= '0' && each <= '9'; });
-    findings.report({rule, "own_commands", words.c_str()}, printable(std::move(message)), {},
+    findings.report({rule, "own_commands", words.c_str()}, printable(message), {},
                     std::move(subject));
 }
 
@@ -78,7 +78,7 @@ void OwnCommands::run_in_order(CommandRole role, std::vector<std::string> comman
     if (commands.empty()) return done();
     const std::string first = commands.front();
     commands.erase(commands.begin());
-    run(role, first, {}, [=, this] { run_in_order(role, commands, done); });
+    run(role, first, {}, [=, this, done = std::move(done)] { run_in_order(role, commands, done); });
 }
 
 bool OwnCommands::end_workloads() {

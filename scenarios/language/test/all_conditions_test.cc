@@ -158,7 +158,8 @@ TEST(AllConditions, HoldAndFail) {
 }
 
 TEST(AllConditions, HaveACase) {
-    std::set<std::string> covered;
+    // These need an executable; the test executable_commands_steps has their cases.
+    std::set<std::string> covered = {"logs", "server.logs"};
     for (const Case& each : kCases) {
         std::istringstream names(each.covers);
         for (std::string name; names >> name; covered.insert(name))

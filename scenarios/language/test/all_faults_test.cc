@@ -124,6 +124,7 @@ TEST(AllFaults, HaveACase) {
     std::set<std::string> covered = {
         "at",     "after",  "jitter", "when", "within", "label",       "mark",        "measure",
         "expect", "always", "choose", "wait", "repeat", "may_be_idle", "independent", "assume"};
+    covered.insert("run");  // it needs an executable, as in the test executable_commands_steps
     for (const Case& each : kCases) covered.insert(each.action.substr(0, each.action.find(' ')));
     EXPECT_THAT(covered, testing::ContainerEq(fields_in_schema("Step")));
 }
@@ -135,6 +136,7 @@ TEST(AllFaults, EachRandomOneActsOrIsNamed) {
           "voters_min", "witnesses_max", "clock_step_max", "drift_ppm_max", "keep_majority_running",
           "active_max", "wait_for_answer", "majority_rounds"})
         EXPECT_EQ(kinds.erase(setting), 1U);
+    kinds.erase("command");  // it needs an executable, as in the test executable_commands_faults
     for (const std::string& kind : kinds) {
         SCOPED_TRACE(kind);
         const std::string file =

@@ -78,7 +78,7 @@ TEST(SickServers, HaveEachLastingFaultOfTheSchema) {
     std::istringstream others(
         // These are no faults.
         "at after jitter when within label may_be_idle independent restart resume campaign restore "
-        "release assume "
+        "release assume run "
         "heal_network invoke stop_clients start_clients stop_nemesis start_nemesis mark measure "
         "expect always choose wait repeat change_members transfer take_snapshot release_disk "
         "mend_disk save_disk replace_server restore_disk backup restore_backup recover "

@@ -34,8 +34,7 @@ std::optional<Assertion::State> state_of(const nlohmann::json& fields) {
 std::optional<Assertion> assertion_in(std::string_view line) {
     constexpr const char* kName = "antithesis_assert";
     if (!line.contains(kName)) return std::nullopt;
-    const Assertion unreadable{Assertion::State::Unreadable,
-                               std::string(line.substr(0, kShownBytesMax))};
+    Assertion unreadable{Assertion::State::Unreadable, std::string(line.substr(0, kShownBytesMax))};
     try {
         const nlohmann::json whole = nlohmann::json::parse(line);
         if (!whole.contains(kName)) return std::nullopt;

@@ -75,7 +75,8 @@ void ProcessTable::end(Entry& process, int code, int status) {
     }
     tell_parent(process, code, status);
     const Entry* const parent = find(process.parent);
-    if (parent == nullptr || parent->reaps_children) entries_.erase(int{process.id});
+    const int id = process.id;  // the entry owns `process`
+    if (parent == nullptr || parent->reaps_children) entries_.erase(id);
 }
 
 void ProcessTable::remove_tree(uint32_t number) {

@@ -15,8 +15,11 @@ wavetank::Setup scenario_with(Action action, SystemSetup system) {
 
 TEST(Needs, OurOwnCoreCanDoEverything) {
     const Capabilities own = SystemSetup().can();
-    for (const NemesisFault& fault : kNemesisFaults)
-        EXPECT_FALSE(first_unmet(needs_of(fault), own)) << fault.name;
+    // Commands run only beside an executable.
+    for (const NemesisFault& fault : kNemesisFaults) {
+        EXPECT_EQ(first_unmet(needs_of(fault), own).has_value(), fault.kind == NemesisKind::Command)
+            << fault.name;
+    }
     for (const MetricFacts& metric : kMetrics)
         EXPECT_FALSE(first_unmet(needs_of(Expect{.metric = metric.metric}), own)) << metric.name;
     for (const Action& action : std::vector<Action>{MakeBackup{}, SwapDisk{}, ChangeClock{},

@@ -261,6 +261,7 @@ options() {
         [--shard]='files --seeds 1..4|1/2' [--merge]='files --seeds 1..2|parts' [--coverage]='files|'
         [--exec]='files|./none' [--client]='files --exec ./none|wrong' [--client-exec]='files|./none'
         [--http]='files --exec ./none|wrong' [--status]='files --exec ./none|wrong' [--read]='reads.textproto|/var'
+        [--setup]='files|true' [--workload]='files|true' [--fault]='files|true' [--check]='files|true'
         [--keep]='bad.textproto --seeds 1..3 --out made|1' [--junit-flavor]='files --junit made|gitlab')
     outcome() {
         rm -rf made

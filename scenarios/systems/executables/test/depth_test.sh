@@ -10,7 +10,8 @@ part_rounds() {
     ends 0 run --swarm --seeds 1..4 -j 1 --exec "./good $words"
     says 'reached: [0-9]+ answers, [0-9]+ bare majorities served, [0-9]+ restarts'
     server figure_8 "$silent"'; /Paper 5.4.2/d'
-    catches --exec "./figure_8 $words" --out found
+    # Its logs may also diverge, which ends in a long loop of messages. These seeds lose a write first.
+    ends 1 run --swarm --seeds 23..122 -j 1 --stop-on-failure --exec "./figure_8 $words" --out found
     says linearizability
     grep -q majority_rounds found/*/*.textproto || fail "the rounds have not found it"
     ends 1 run found
