@@ -116,10 +116,9 @@ constexpr CommandRow kShrinkRows[] = {
        wavetank shrink --swarm --seed N [OPTIONS]
        wavetank shrink FAILURE_FOLDER [OPTIONS]
 
-Finds the smallest scenario that fails in the same way as this run: with fewer
-servers, clients, faults and options, and with random faults turned into steps.
-The result is a regression test, with enough seeds. FAILURE_FOLDER is a folder
-that 'run --out' wrote. The seed may also precede the scenario, without --seed.
+Finds the smallest scenario that fails like this run, with its random faults as
+steps. It is a regression test, with enough seeds. FAILURE_FOLDER is a folder of
+'run --out'. The seed may also precede the scenario, without --seed.
 
 )"),
     row::output(option::kTo, "write the scenario to this file instead of printing it"),
