@@ -56,7 +56,8 @@ static void wait_for_children(void) {
     REQUIRE(kill(child, 0) == 0 && status_of(child, 0) == W_EXITCODE(7, 0));
     REQUIRE(kill(child, 0) == -1 && wait(NULL) == -1 && errno == ECHILD);
 
-    if ((child = fork()) == 0) rest(NULL);
+    child = fork();
+    if (child == 0) rest(NULL);
     REQUIRE(setpgid(child, 0) == 0 && getpgid(child) == child && getsid(child) == getsid(0));
     REQUIRE(waitpid(child, NULL, WNOHANG) == 0);
     REQUIRE(kill(child, SIGSTOP) == 0 && status_of(child, WUNTRACED) == W_STOPCODE(SIGSTOP));
@@ -73,6 +74,7 @@ static void spawn(void) {
     pthread_create(&thread, NULL, rest, NULL);
     pid_t child = 0;
     REQUIRE(posix_spawn(&child, "/bin/none", NULL, NULL, (char*[]){"none", NULL}, NULL) == ENOENT);
+    // NOLINTBEGIN(bugprone-command-processor): these calls are under test
     REQUIRE(system("exit 5") == W_EXITCODE(5, 0));
     REQUIRE(system("kill -KILL $$") == SIGKILL);
     char line[10] = "";
@@ -80,10 +82,12 @@ static void spawn(void) {
     REQUIRE(fgets(line, sizeof line, output) && strcmp(line, "b\n") == 0 && pclose(output) == 0);
     REQUIRE(system("ln -s /bin/sh shell && echo '#!./shell\nexit 6' >script && chmod +x script && "
                    "./script") == W_EXITCODE(6, 0));
+    // NOLINTEND(bugprone-command-processor)
     struct stat status;
     REQUIRE(stat("private", &status) == 0 && (status.st_mode & 077) == 0);
     REQUIRE(umask(0) != 077);
-    if ((child = fork()) == 0) {
+    child = fork();
+    if (child == 0) {
         setitimer(ITIMER_REAL, &(struct itimerval){.it_value = {0, 50000}}, NULL);
         execlp("sleep", "sleep", "100", (char*)NULL);
     }

@@ -4,7 +4,7 @@
 
 #include "sim/hosting/sealed/test/node_for_tests.h"
 
-int main(int count, char** words) {
+int main(int count, char** words) {  // NOLINT(bugprone-exception-escape): it fails the test
     using namespace wavetank;
     NodeForTests node;
     const SealedProcess& process = node.start({.words = {words + 1, words + count},
