@@ -21,9 +21,9 @@ part_rounds() {
     echo 'story: "Only rounds." clients { count: 0 } duration: "0s" nemesis { majority_rounds: 10 }
         liveness { stuck_after: "10s" }' >rounds.textproto
     ends 0 run rounds.textproto --seed 1 --exec "./good $words"
-    ends 1 run rounds.textproto --seed 1 --exec "./needy $words"
+    ends 1 run rounds.textproto --seeds 1..5 -j 1 --stop-on-failure --exec "./needy $words"
     says 'service at .*servers 2 and 3 run'
-    ends 0 run rounds.textproto --seed 1 --set socket_buffer_bytes=4096 --exec "./needy $words"
+    ends 0 run rounds.textproto --seeds 1..5 -j 1 --set socket_buffer_bytes=4096 --exec "./needy $words"
     says 'did not check the service in each round'
     # Two of five servers may be spare ones.
     ends 2 run rounds.textproto --seeds 1..3 -j 1 --set servers=5 --exec "./needy $words"
