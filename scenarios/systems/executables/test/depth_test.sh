@@ -22,7 +22,7 @@ part_rounds() {
         liveness { stuck_after: "10s" }' >rounds.textproto
     ends 0 run rounds.textproto --seed 1 --exec "./good $words"
     ends 1 run rounds.textproto --seeds 1..5 -j 1 --stop-on-failure --exec "./needy $words"
-    says 'service at .*servers 2 and 3 run'
+    says 'service: servers 2 and 3 run'
     ends 0 run rounds.textproto --seeds 1..5 -j 1 --set socket_buffer_bytes=4096 --exec "./needy $words"
     says 'did not check the service in each round'
     # Two of five servers may be spare ones.
