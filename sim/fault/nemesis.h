@@ -91,6 +91,9 @@ class Nemesis {
     void plan_first_commands(Duration within);
     std::function<void()> begin_command();
     void run_command(const std::string& command);
+    bool has_crashes() const;
+    // At a random moment of this span; without one, of a span that fits a few syncs.
+    void crash_within(std::optional<Duration> known, uint32_t target);
     std::function<void()> begin_disk_fault(DiskChangeKind kind);
     void begin_lag(uint32_t target);
     std::function<void()> begin_failing_disk(uint32_t target, const DiskChange& change);

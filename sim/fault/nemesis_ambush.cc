@@ -2,6 +2,7 @@
 // for each: what to hold, and which fault follows. It repeats that plan, because many defects need
 // the same coincidence twice.
 #include "sim/fault/nemesis.h"
+#include "sim/world/rare_states.h"
 
 namespace wavetank {
 namespace {
@@ -29,6 +30,8 @@ void Nemesis::on_rare_state(uint32_t position, const char* state) {
     if (!wins && !setup_.ambush.happens(draw(0))) return;
     const uint64_t times = states_[name]++;
     if (!wins && below(detail(), kCommon + times * times / kCommon) >= kCommon) return;
+    if (std::string_view(state) == kRenamesFile && has_crashes())
+        return crash_within(std::nullopt, position);
     const uint64_t plan = below(detail(), 4) == 0 ? detail() : draw(1);
     // If each leader crashed, nothing else would ever happen. One that is cut off still appends.
     const NemesisFault* fault = fault_for(plan);

@@ -1,4 +1,4 @@
-// The user's fault commands, and the crashes that aim at them.
+// The user's fault commands, and the crashes that aim at them or at a server's changes of files.
 #include "sim/fault/nemesis.h"
 
 namespace wavetank {
@@ -34,12 +34,17 @@ void Nemesis::run_command(const std::string& command) {
     const uint32_t target = *commanded_;
     if (world_.standing(target) != World::Standing::Member) return;
     drawn_.inject(RunCommand{.fault = command, .target = target_of({target})});
-    const uint32_t crashes =
-        setup_.crash + setup_.crash_leader + setup_.crash_several + setup_.crash_loop;
-    if (crashes == 0 || below(detail(), 2) == 0) return;
-    Duration takes = faults_.commands().faults().at(command).took;
-    if (takes == Duration()) takes = milliseconds(int64_t{1} << below(detail(), 7));
-    const auto wait = static_cast<int64_t>(below(detail(), static_cast<uint64_t>(takes.nanos)));
+    if (!has_crashes() || below(detail(), 2) == 0) return;
+    crash_within(faults_.commands().faults().at(command).took, target);
+}
+
+bool Nemesis::has_crashes() const {
+    return setup_.crash + setup_.crash_leader + setup_.crash_several + setup_.crash_loop > 0;
+}
+
+void Nemesis::crash_within(std::optional<Duration> known, uint32_t target) {
+    const Duration span = known ? *known : milliseconds(int64_t{1} << below(detail(), 7));
+    const auto wait = static_cast<int64_t>(below(detail(), static_cast<uint64_t>(span.nanos)));
     agenda_.at(world_.now() + Duration{wait}, [this, target] {
         if (stopped_ || rests_ || !world_.node(target).running()) return;
         const bool is_short = below(detail(), 2) == 0;

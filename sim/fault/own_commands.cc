@@ -143,7 +143,8 @@ void OwnCommands::judge(const Copy& copy) {
         FaultRuns& runs = faults_[copy.command];
         runs.has_succeeded |= end.kind == EndKind::Succeeded;
         if (end.kind != EndKind::Succeeded) runs.failure = printable(deed_with_reason(end));
-        if (end.kind == EndKind::Succeeded) runs.took = world_.now() - copy.began;
+        if (end.kind == EndKind::Succeeded && world_.now() > copy.began)
+            runs.took = world_.now() - copy.began;
         return;
     }
     const std::string_view rule = copy.role == CommandRole::Check ? kCheckRule : kWorkloadRule;

@@ -50,7 +50,7 @@ class OwnCommands {
     struct FaultRuns {
         bool has_succeeded = false;
         std::string failure = {};  // the last one, in words
-        Duration took = {};        // the last time that it ended by itself
+        std::optional<Duration> took = {};  // when it last succeeded after some time
     };
     const std::map<std::string, FaultRuns>& faults() const { return faults_; }
     // The names of the workloads and checks that have passed.

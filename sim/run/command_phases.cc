@@ -14,6 +14,14 @@ Duration settling_time(const Setup& setup) {
     return setup.system.times.start + failover_time(setup) * 2;
 }
 
+// From the end of the faults, or from the first answer after it, until the cluster surely serves.
+// Without clients, no failover was measured, and some servers' own timeouts are 10 s.
+Duration time_to_serve(const Setup& setup) {
+    const Capabilities can = setup.system.can();
+    if (can.serves_clients) return failover_time(setup);
+    return std::max(settling_time(setup), can.takes_election_timeout ? Duration() : seconds(30));
+}
+
 Duration patience_of(const Setup& setup) {
     return setup.liveness.stuck_after.value_or(kStuckAfter + settling_time(setup) * 5);
 }
@@ -90,11 +98,10 @@ bool Simulation::Impl::have_workloads_ended() {
     if (commands_ == nullptr) return true;
     OwnCommands& commands = faults_.commands();
     if (commands.running(CommandRole::Fault) > 0) return false;
-    if (commands.running(CommandRole::Workload) == 0) return true;
+    const bool checks_must_wait = !can_.serves_clients && !setup_.system.executable.checks.empty();
+    if (commands.running(CommandRole::Workload) == 0 && !checks_must_wait) return true;
     served_again_ = served_again_.value_or(world_.now());
-    // Without clients, nothing has shown that.
-    const Duration wait = can_.serves_clients ? failover_time(setup_) : settling_time(setup_);
-    return world_.now() >= *served_again_ + wait && commands.end_workloads();
+    return world_.now() >= *served_again_ + time_to_serve(setup_) && commands.end_workloads();
 }
 
 void Simulation::Impl::end_with_checks() {

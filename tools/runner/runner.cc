@@ -242,6 +242,7 @@ PoolOptions Runner::pool_options() const {
     return {.workers = options_.jobs,
             .timeout = options_.timeout,
             .waits_for_slow_runs = options_.waits_for_slow_runs,
+            .timeout_of_executables = options_.timeout_of_executables,
             .runs_leave_state = has_libraries()};  // a library has globals
 }
 
@@ -267,7 +268,7 @@ std::string Runner::make_in_worker(const OneRun& run, const OneRunOptions& optio
     report.progress->has_no_server_code = run.setup.system.is_executable();
     report.progress->marked_event = options.marked_event;
     OneRunOptions all = options;
-    if (options_.check_determinism) all.time_of_new_process = options_.timeout;
+    if (options_.check_determinism) all.time_of_new_process = options_.timeout_for(run.setup.system);
     MadeRun made = make_run(run, all, listener_of(report), all.time_of_new_process || is_sample);
     const bool passed = made.record.verdict() == Verdict::Pass;
     if (traces) {
@@ -314,6 +315,8 @@ std::optional<Error> Runner::run_in_pool(const RunBatch& batch) {
     if (signal_ != 0) return std::nullopt;
     PoolOptions options = pool_options();
     options.timeout = std::min(options.timeout, batch.timeout.value_or(options.timeout));
+    if (batch.timeout && options.timeout_of_executables)
+        options.timeout_of_executables = std::min(*batch.timeout, *options.timeout_of_executables);
     options.time_for_all = batch.time_for_all;
     if (!std::exchange(has_had_pool_, true)) options.first_works_alone = kFirstWorksAlone;
     const auto run = [&](const RunTask& task, const LiveReport& report) {
@@ -433,7 +436,7 @@ RunOutcome Runner::run(const OneRun& run, const OneRunOptions& options, const Ru
     const auto tick = [&] {
         if (told || std::chrono::steady_clock::now() - started < kLongRun) return;
         told = true;
-        options_.on_long_run();
+        options_.on_long_run(options_.timeout_for(run.setup.system));
     };
     const auto narrate = [&](std::string_view bytes) { return show_note(display, bytes); };
     const auto make = [&](const RunTask&, const LiveReport& report) {

@@ -32,10 +32,15 @@ struct RunnerOptions {
     uint32_t jobs = 1;
     Duration timeout = kRunTimeout;
     bool waits_for_slow_runs = false;  // the timeout ends only a run that hangs
+    std::optional<Duration> timeout_of_executables = std::nullopt;  // in place of `timeout`
     bool check_determinism = false;    // all runs are repeated, also in a new process
     bool conformance = true;           // see Engine; for use_system
     // If set, it is called once when a single run has taken some seconds.
-    std::function<void()> on_long_run = {};
+    std::function<void(Duration timeout)> on_long_run = {};
+
+    Duration timeout_for(const SystemSetup& system) const {
+        return system.is_executable() ? timeout_of_executables.value_or(timeout) : timeout;
+    }
 };
 
 // What a worker is to do for a task.

@@ -18,6 +18,7 @@
 #include "sim/hosting/last_event_mark.h"
 #include "sim/hosting/library/start_delay.h"
 #include "sim/record/oracles.h"
+#include "sim/world/rare_states.h"
 
 namespace wavetank {
 namespace {
@@ -331,6 +332,10 @@ long ExecutableServer::ServerProgram::call(Call& call) {
     owner_.is_call_of_server_ = false;
     if (result > 0 && std::ranges::contains(kSendingCalls, call.number))
         owner_.note_sent_data(call.arguments[0]);
+    if (result == 0 && call.number == SYS_renameat2) {
+        World& world = owner_.run_.machines->world();
+        world.pair_coverage().on_state(owner_.host_->id - 1, kRenamesFile, world.now());
+    }
     return result;
 }
 

@@ -272,9 +272,11 @@ RealFiles::Node* RealFiles::node_at(const std::string& path) {
     // A server may make any number of simulated files.
     if (path.empty() || (lies_in(path, kDiskFolder) && !real_path_of(path))) return nullptr;
     const ByHash::Key key{hash_bytes(path), path};
-    auto place = nodes_.lower_bound(key);
-    if (place == nodes_.end() || place->first.second != path)
-        place = nodes_.emplace_hint(place, key, make_node(path));
+    Nodes::pointer& place = recent_[key.first % recent_.size()];
+    if (place == nullptr || place->first.second != path) {
+        const auto known = nodes_.find(key);
+        place = &*(known != nodes_.end() ? known : nodes_.emplace(key, make_node(path)).first);
+    }
     return place->second ? &*place->second : nullptr;
 }
 

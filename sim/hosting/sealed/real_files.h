@@ -110,7 +110,10 @@ class RealFiles {
     OnOpened on_opened_;
     bool has_links_to_real_ = false;
     // By the hash and the path. Most paths begin alike, so comparing them first would be slow.
-    std::map<std::pair<uint64_t, std::string>, std::optional<Node>, ByHash> nodes_;
+    using Nodes = std::map<std::pair<uint64_t, std::string>, std::optional<Node>, ByHash>;
+    Nodes nodes_;  // none is ever erased
+    // By the hash: the entry that was asked for last. Each lookup asks for all folders on its way.
+    std::vector<Nodes::pointer> recent_ = std::vector<Nodes::pointer>(4096);
     std::map<std::string, Node> libraries_;  // outside the folders of runtimes
 };
 

@@ -140,6 +140,7 @@ class Pool {
     void collect();
     bool take_result(Worker& worker);
     void read_output(Worker& worker);
+    Duration timeout_of(const Worker& worker) const;
     std::optional<EndKind> check_time(Worker& worker) const;
     void reap(Worker& worker, EndKind kind);
     void finish(Worker& worker, Isolated<std::string> result);
@@ -284,12 +285,18 @@ void Pool::without_waits(const std::function<void()>& work) {
     }
 }
 
+Duration Pool::timeout_of(const Worker& worker) const {
+    return worker.process.progress->has_no_server_code
+               ? options_.timeout_of_executables.value_or(options_.timeout)
+               : options_.timeout;
+}
+
 // Nothing if the worker may go on.
 std::optional<EndKind> Pool::check_time(Worker& worker) const {
     look_at(worker);
-    const Duration overtime = since(worker.started) - options_.timeout;
+    const Duration overtime = since(worker.started) - timeout_of(worker);
     if (overtime < Duration()) return std::nullopt;
-    const Duration stuck = std::max(options_.timeout / 2, options_.stuck_min);
+    const Duration stuck = std::max(timeout_of(worker) / 2, options_.stuck_min);
     if (worker.watch.in_event() >= stuck) return EndKind::Stuck;
     if (options_.waits_for_slow_runs) return std::nullopt;
     RunProgress& progress = *worker.process.progress;
@@ -350,7 +357,7 @@ void Pool::reap(Worker& worker, EndKind kind) {
                    .stage = stage,
                    .events = stage == RunStage::Checks ? progress.events_made : progress.events,
                    .computed = worker.watch.computes(),
-                   .timeout = options_.timeout,
+                   .timeout = timeout_of(worker),
                    .place = progress.place_of_crash,
                    .own_defect = progress.own_defect,
                    .has_no_server_code = progress.has_no_server_code};

@@ -28,6 +28,8 @@ struct PoolOptions {
     uint32_t workers = 1;              // at least 1
     Duration timeout = kRunTimeout;    // of one run, in real time
     bool waits_for_slow_runs = false;  // the timeout ends only a worker that is stuck
+    // For a run of an executable. Each start of a large server may take half a minute.
+    std::optional<Duration> timeout_of_executables = std::nullopt;
     // A worker is stuck after half of the timeout in one event, but not before this time.
     Duration stuck_min = seconds(2);
     // Of all runs together, in real time. Those that have not ended then have no result.

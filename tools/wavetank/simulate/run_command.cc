@@ -214,8 +214,8 @@ examples:
         "repeat each run, also in a new process, and fail with the first event that differs"),
     row::option(option::kJobs, "N", "number of worker processes; default: number of cores"),
     row::option(option::kTimeout, "TIME",
-                "wall-clock limit per run; default 120s. At the limit, a run that is stuck in one "
-                "event fails, and a slow run is unknown"),
+                "wall-clock limit per run; default 120s, and 15m for an executable. At the limit, "
+                "a run that is stuck in one event fails, and a slow run is unknown"),
     row::option(option::kShard, "I/N", "divide the seeds into N equal parts, and run only part I"),
     row::option(option::kMerge, "DIR",
                 "run nothing; read the results of all parts, which --json wrote to DIR/*.json. If "

@@ -20,6 +20,8 @@
 namespace wavetank {
 namespace {
 
+constexpr Duration kExecutableTimeout = seconds(900);
+
 enum class RunnerUse : uint8_t { Judges, Shows };
 
 Result<RunnerOptions> read_runner_options(const Program& program, const Arguments& arguments,
@@ -34,8 +36,9 @@ Result<RunnerOptions> read_runner_options(const Program& program, const Argument
         .conformance = !option::kNoConformance.in(arguments)};
     option::kJobs.read(arguments, &options.jobs);
     option::kTimeout.read(arguments, &options.timeout);
+    if (!option::kTimeout.in(arguments)) options.timeout_of_executables = kExecutableTimeout;
     if (use == RunnerUse::Shows) return options;
-    options.on_long_run = [&program, timeout = options.timeout] {
+    options.on_long_run = [&program](Duration timeout) {
         program.err << fmt::format(
             "the run has not ended yet; it is stopped after {} (--timeout)\n", to_string(timeout));
     };
