@@ -12,6 +12,7 @@ TITLES = {
     "prediction": "Errors of the prediction",
     "simulator": "Speed of the simulator",
     "release": "Speed of the search",
+    "published": "Published bugs of packaged servers",
     "upstream": "Bugs of other Rafts caught",
     "depth": "Deep bugs in servers that show little",
     "bugs": 'Planted bugs caught',
@@ -55,7 +56,7 @@ SHARED = ("Hardware: ", "Build: ")
 
 HEADLINE = re.compile(r"(?<=<!-- headline: begin -->\n).*?(?=<!-- headline: end -->)", re.DOTALL)
 # The README quotes the first paragraph of these parts if it begins so, and adds the remark.
-QUOTED = [("upstream", r"\d+ of", ""),
+QUOTED = [("published", r"\d+ of", ""), ("upstream", r"\d+ of", ""),
           ("bugs", r"\d+ of", " These bugs are model-written, and were at hand while the checks "
            "were written."),
           ("cluster", "With", ""), ("compare", "Wavetank commits", "")]

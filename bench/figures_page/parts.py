@@ -14,7 +14,7 @@ import sys
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from . import depth, noise, release, results, searches, sections
+from . import depth, noise, published, release, results, searches, sections
 from .sections import Section
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -212,6 +212,14 @@ def deep_bugs(run: Run) -> Section:
     return sections.section([*blocks, origin("depth", run)], True)
 
 
+def published_bugs(run: Run) -> Section:
+    try:
+        blocks, complete = published.measure(run.folder, run.quick)
+    except subprocess.CalledProcessError as error:
+        raise Failed(str(error)) from error
+    return sections.section([*blocks, origin("published", run)], complete)
+
+
 def last_release(run: Run) -> Section:
     try:
         measured = release.measure(*last_version(), run.folder, run.quick, run.rounds)
@@ -234,6 +242,7 @@ PARTS = {
     "simulator": Part(simulator, ["raft_fixture_bench"], ["bench/compare/packages"]),
     "release": Part(last_release,
                     packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
+    "published": Part(published_bugs, packages=["scenarios/systems/packages"]),
     "upstream": Part(upstream, packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "depth": Part(deep_bugs, packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "bugs": Part(bugs, packages=["tools/packages_for_tests"]),

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "core/base/hash.h"
 #include "scenarios/generate/swarm_parts.h"
 #include "scenarios/generate/swarm_profiles.h"
 
@@ -95,16 +96,7 @@ Setup drawn_by(const SwarmProfile& profile, Draws& draws, SwarmTarget target, Se
     return setup;
 }
 
-}  // namespace
-
-void shorten(int64_t timeouts, Setup* setup) {
-    const Duration enough = setup->options.election_timeout_max * timeouts;
-    setup->duration = std::min(setup->duration, std::max(enough, milliseconds(750)));
-}
-
-Setup draw_swarm(uint64_t seed, SwarmTarget target, const SwarmFit& fit) {
-    const bool varies = seed >= variation_of(0, 1);
-    Draws draws = varies ? Draws(seed % kVariedSeeds, seed / kVariedSeeds) : Draws(seed);
+Setup draw_any_size(uint64_t seed, Draws& draws, SwarmTarget target, const SwarmFit& fit) {
     Setup setup;
     setup.name = fmt::format("swarm_{}", seed);
     const auto tell_profile = [&](const char* name) {
@@ -124,6 +116,24 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target, const SwarmFit& fit) {
         if (target <= SwarmTarget::Library) follow_server_times(fit.system, &setup);
     }
     add_fault_commands(fit.system, &setup);
+    return setup;
+}
+
+}  // namespace
+
+void shorten(int64_t timeouts, Setup* setup) {
+    const Duration enough = setup->options.election_timeout_max * timeouts;
+    setup->duration = std::min(setup->duration, std::max(enough, milliseconds(750)));
+}
+
+Setup draw_swarm(uint64_t seed, SwarmTarget target, const SwarmFit& fit) {
+    const bool varies = seed >= variation_of(0, 1);
+    Draws draws = varies ? Draws(seed % kVariedSeeds, seed / kVariedSeeds) : Draws(seed);
+    Setup setup = draw_any_size(seed, draws, target, fit);
+    for (uint64_t attempt = 1; setup.servers > fit.servers_max; ++attempt) {
+        draws = Draws(mix(seed, attempt));
+        setup = draw_any_size(seed, draws, target, fit);
+    }
     return setup;
 }
 

@@ -36,8 +36,9 @@ enum class SwarmTarget : uint8_t { HiddenLog, FixedMembers, Library, Application
 
 // What else the swarm must know of the system.
 struct SwarmFit {
-    uint64_t percent_with_rounds = 0;  // of the seeds; see NemesisSetup::majority_rounds
-    SystemSetup system = {};           // the times of the seeds follow those of an executable
+    uint64_t percent_with_rounds = 0;   // of the seeds; see NemesisSetup::majority_rounds
+    SystemSetup system = {};            // the times of the seeds follow those of an executable
+    uint32_t servers_max = UINT32_MAX;  // at least 3
 };
 // The share that has caught most bugs of such a system (docs/figures.md).
 uint64_t percent_with_rounds(const SystemSetup& system);

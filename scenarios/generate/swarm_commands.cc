@@ -21,8 +21,9 @@ void add_step(Duration after, Action action, Setup* setup) {
 // No other copy hides what a single server loses, and it serves nobody while it is down. So it
 // crashes often and briefly, while writes to many keys are under way.
 void crash_alone(Setup* setup) {
-    setup->nemesis = {
-        .interval = uniform(kTimeout, kTimeout * 3), .duration = uniform({}, kTimeout / 10), .crash = 1};
+    setup->nemesis = {.interval = uniform(kTimeout, kTimeout * 3),
+                      .duration = uniform({}, kTimeout / 10),
+                      .crash = 1};
     setup->duration = kTimeout * 16;
     setup->workload.keys = 32;
     setup->workload.think = uniform({}, milliseconds(40));
@@ -53,9 +54,10 @@ void interrupt_catching_up(Draws& draws, Setup* setup) {
             if (ServerId(id) != away.servers.front()) others.servers.emplace_back(id);
         }
         add_step(kTimeout * 3, Crash{away}, setup);
-        add_step(kTimeout * 3,
-                 Crash{.target = others, .restart_after = milliseconds(10), .cause = CrashCause::Kill},
-                 setup);
+        add_step(
+            kTimeout * 3,
+            Crash{.target = others, .restart_after = milliseconds(10), .cause = CrashCause::Kill},
+            setup);
         add_step(kTimeout * 2, Restart{away}, setup);
     }
     setup->duration = setup->duration + kTimeout * 3;

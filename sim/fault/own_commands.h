@@ -49,7 +49,7 @@ class OwnCommands {
     // What a fault command has done in this run.
     struct FaultRuns {
         bool has_succeeded = false;
-        std::string failure = {};  // the last one, in words
+        std::string failure = {};           // the last one, in words
         std::optional<Duration> took = {};  // when it last succeeded after some time
     };
     const std::map<std::string, FaultRuns>& faults() const { return faults_; }

@@ -43,6 +43,10 @@ std::vector<std::string> shell_words_of(const std::string& command) {
     return words.ok() ? std::move(words.value()) : std::vector<std::string>();
 }
 
+std::optional<uint32_t> voters_max_of(const std::string& command) {
+    return voters_max_of_command(command);
+}
+
 int64_t usual_date() {
     return kUsualDate.nanos / seconds(1).nanos;
 }

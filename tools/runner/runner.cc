@@ -268,7 +268,8 @@ std::string Runner::make_in_worker(const OneRun& run, const OneRunOptions& optio
     report.progress->has_no_server_code = run.setup.system.is_executable();
     report.progress->marked_event = options.marked_event;
     OneRunOptions all = options;
-    if (options_.check_determinism) all.time_of_new_process = options_.timeout_for(run.setup.system);
+    if (options_.check_determinism)
+        all.time_of_new_process = options_.timeout_for(run.setup.system);
     MadeRun made = make_run(run, all, listener_of(report), all.time_of_new_process || is_sample);
     const bool passed = made.record.verdict() == Verdict::Pass;
     if (traces) {

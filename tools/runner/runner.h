@@ -33,8 +33,8 @@ struct RunnerOptions {
     Duration timeout = kRunTimeout;
     bool waits_for_slow_runs = false;  // the timeout ends only a run that hangs
     std::optional<Duration> timeout_of_executables = std::nullopt;  // in place of `timeout`
-    bool check_determinism = false;    // all runs are repeated, also in a new process
-    bool conformance = true;           // see Engine; for use_system
+    bool check_determinism = false;  // all runs are repeated, also in a new process
+    bool conformance = true;         // see Engine; for use_system
     // If set, it is called once when a single run has taken some seconds.
     std::function<void(Duration timeout)> on_long_run = {};
 

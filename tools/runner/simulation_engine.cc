@@ -16,6 +16,7 @@
 #include "sim/explain/story.h"
 #include "sim/fault/targets.h"
 #include "sim/hosting/last_event_mark.h"
+#include "sim/hosting/trial.h"
 #include "sim/setup/needs.h"
 #include "sim/setup/systems.h"
 #include "sim/setup/timed_store.h"
@@ -168,8 +169,10 @@ Setup SimulationEngine::draw(uint64_t seed) const {
                                : !system_.empty()                    ? SwarmTarget::Library
                                : machine_ == make_machine<KvMachine> ? SwarmTarget::KeyValue
                                                                      : SwarmTarget::Application;
-    Setup setup =
-        draw_swarm(seed, target, {examples_.empty() ? percent_with_rounds(system_) : 0, system_});
+    SwarmFit fit{examples_.empty() ? percent_with_rounds(system_) : 0, system_};
+    if (system_.is_executable())
+        fit.servers_max = voters_max_of(system_.executable.command).value_or(fit.servers_max);
+    Setup setup = draw_swarm(seed, target, fit);
     setup.system = system_;
     if (!system_.empty()) leave_out_impossible_parts(&setup);
     return with_application(std::move(setup), system_);

@@ -113,7 +113,8 @@ void MajorityRounds::on_stuck(const std::string& symptom) {
     if (context_.knows_voters || have_served_.contains(group) || all_.size() <= 3)
         return context_.on_stuck(std::move(what));
     context_.on_doubt(what +
-                      "; that is a bug if all servers vote, which an executable does not show");
+                      "; that is a bug if all servers vote, which an executable does not show; if "
+                      "only three do, begin its command with WAVETANK_VOTERS_MAX=3");
 }
 
 }  // namespace wavetank

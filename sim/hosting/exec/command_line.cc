@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <optional>
 
@@ -13,8 +14,6 @@
 
 namespace wavetank {
 namespace {
-
-constexpr std::string_view kFileSystemSetting = "WAVETANK_FILE_SYSTEM=";
 
 // Of the network 10.0.0.0/8, as the simulated Linux numbers its hosts.
 std::string address_of_server(uint32_t id) {
@@ -100,6 +99,36 @@ std::string with_project_in_search_path(std::string setting) {
     return setting;
 }
 
+// False if the word, which is an assignment, is for the environment.
+Result<bool> read_setting(std::string_view word, CommandLine* line) {
+    const std::string_view name = word.substr(0, word.find('='));
+    const std::string_view value = word.substr(name.size() + 1);
+    const auto refuse = [word](const char* why) {
+        return Error{fmt::format("'{}': {}", word, why)};
+    };
+    if (name == "WAVETANK_FILE_SYSTEM") {
+        if (value != "ext4") return refuse("the only value is ext4");
+        line->relies_on_ext4 = true;
+    } else if (name == "WAVETANK_ON") {
+        if (value != "server" && value != "disk") return refuse("the values are server and disk");
+        line->place = value == "disk" ? CommandPlace::Disk : CommandPlace::Server;
+    } else if (name == "WAVETANK_VOTERS_MAX") {
+        uint32_t& voters = line->voters_max.emplace();
+        if (std::from_chars(value.begin(), value.end(), voters).ptr != value.end() || voters < 3)
+            return refuse("give a number of 3 or more");
+    } else {
+        return line->machine.read(word);
+    }
+    return true;
+}
+
+CommandLine settings_of(std::string_view command) {
+    wt_host first{};
+    first.id = first.servers = 1;
+    const Result<CommandLine> line = command_line_of(command, first);
+    return line.ok() ? line.value() : CommandLine{};
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> split_command(std::string_view command) {
@@ -180,22 +209,10 @@ Result<CommandLine> command_line_of(std::string_view command, const wt_host& hos
             line.words.push_back(with_project_folder(word));
             continue;
         }
-        const Result<bool> is_of_machine = line.machine.read(word);
-        if (!is_of_machine.ok()) return is_of_machine.error();
-        if (is_of_machine.value()) continue;
+        const Result<bool> is_setting = read_setting(word, &line);
+        if (!is_setting.ok()) return is_setting.error();
+        if (is_setting.value()) continue;
         const std::string name = word.substr(0, word.find('=') + 1);
-        if (name == kFileSystemSetting) {
-            if (word != name + "ext4")
-                return Error{fmt::format("'{}': the only value is ext4", word)};
-            line.relies_on_ext4 = true;
-            continue;
-        }
-        if (name == "WAVETANK_ON=") {
-            if (word != name + "server" && word != name + "disk")
-                return Error{fmt::format("'{}': the values are server and disk", word)};
-            line.place = word.ends_with("disk") ? CommandPlace::Disk : CommandPlace::Server;
-            continue;
-        }
         std::erase_if(line.environment, [&](const auto& each) { return each.starts_with(name); });
         line.environment.push_back(with_project_folder(
             name.ends_with("PATH=") ? with_project_in_search_path(word) : word));
@@ -208,10 +225,11 @@ Result<CommandLine> command_line_of(std::string_view command, const wt_host& hos
 }
 
 std::optional<Duration> date_of_command(std::string_view command) {
-    wt_host first{};
-    first.id = first.servers = 1;
-    const Result<CommandLine> line = command_line_of(command, first);
-    return line.ok() ? line.value().machine.date : std::nullopt;
+    return settings_of(command).machine.date;
+}
+
+std::optional<uint32_t> voters_max_of_command(std::string_view command) {
+    return settings_of(command).voters_max;
 }
 
 }  // namespace wavetank

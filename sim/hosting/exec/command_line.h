@@ -33,10 +33,12 @@ struct CommandLine {
     bool relies_on_ext4 = false;           // it begins with WAVETANK_FILE_SYSTEM=ext4
     MachineSettings machine = {};
     CommandPlace place = CommandPlace::Apart;
+    std::optional<uint32_t> voters_max = {};  // WAVETANK_VOTERS_MAX; at least 3
 };
 // Other leading words NAME=value go to the environment, and ./ becomes the project's folder.
 Result<CommandLine> command_line_of(std::string_view command, const wt_host& host);
-// Nothing if it sets none, or has a mistake.
+// These two: nothing if it sets none, or has a mistake.
 std::optional<Duration> date_of_command(std::string_view command);
+std::optional<uint32_t> voters_max_of_command(std::string_view command);
 
 }  // namespace wavetank

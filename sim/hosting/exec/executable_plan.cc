@@ -59,9 +59,10 @@ std::optional<Error> mistake_of_commands(const Executable& executable, const wt_
     for (const auto& [option, command] : all) {
         const Result<CommandLine> line = command_line_of(command, numbers);
         if (!line.ok()) return Error{fmt::format("--{}: {}", option, line.error().message)};
-        if (option != "exec" && line.value().machine.date) {
-            return Error{fmt::format(
-                "--{}: the date belongs at the beginning of the server's command", option)};
+        if (option != "exec" && (line.value().machine.date || line.value().voters_max)) {
+            return Error{fmt::format("--{}: {} belongs at the beginning of the server's command",
+                                     option,
+                                     line.value().voters_max ? "WAVETANK_VOTERS_MAX" : "the date")};
         }
         if (option.ends_with("exec") && line.value().place != CommandPlace::Apart)
             return Error{

@@ -301,7 +301,8 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     setup.seeds.clear();
     setup.sample = {};
     label_known_steps(&setup);
-    const RunRecord failure = runner.run({runner.engine(), setup, seed}).record;
+    const RunOutcome original = runner.run({runner.engine(), setup, seed});
+    const RunRecord& failure = original.record;
     if (main_finding(failure) == nullptr || failure.verdict() != Verdict::Fail)
         return {.original = failure};
     Trials trials(runner, setup, failure, limits);
@@ -347,11 +348,19 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     const std::string_view rule = rule_of(finding.oracle);
     small.story = scenario.name == kSwarmName && !rule.empty() ? std::string(rule) : setup.story;
     small.seeds = {smallest.seed};
-    small.sample = sample ? sample->setup() : SampleSetup{.seeds = 1000};
+    small.sample = sample ? sample->setup() : SampleSetup{};
     std::string text = file_of(trials.engine(), small, is_told ? again : failure, is_told, sample);
     trials.clear_progress();
-    return {saved_text(runner, scenario, failure, std::move(text)), smallest.seed, trials.figures(),
-            failure, is_cut_short};
+    const uint32_t runs = small.sample.seeds + (smallest.seed > small.sample.seeds ? 1 : 0);
+    const Duration each =
+        sample ? sample->time / static_cast<int64_t>(sample->plain.runs) : original.wall;
+    return {saved_text(runner, scenario, failure, std::move(text)),
+            smallest.seed,
+            trials.figures(),
+            failure,
+            is_cut_short,
+            std::max(runs, 1U),
+            each * std::max(runs, 1U)};
 }
 
 }  // namespace wavetank

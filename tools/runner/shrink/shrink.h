@@ -16,6 +16,8 @@ struct SmallestScenario {
     std::string figures;        // "431 runs in 5.2 s"
     RunRecord original;         // of the run itself
     bool is_cut_short = false;  // by the time limit or a signal
+    uint64_t runs = 0;          // that its file asks for
+    Duration time = {};         // that these need in one process, roughly
 };
 // The result has the user's story; a scenario of the swarm gets the broken rule instead. If a
 // signal ends the search (Runner::signal), the text is the smallest scenario found until then.

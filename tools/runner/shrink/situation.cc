@@ -153,7 +153,7 @@ std::optional<uint64_t> Sample::seeds_needed() const {
 }
 
 SampleSetup Sample::setup() const {
-    const uint64_t seeds = std::min(seeds_needed().value_or(kSampleMax), kSampleMax);
+    const uint64_t seeds = std::min(seeds_needed().value_or(plain.runs), kSampleMax);
     const uint64_t enough = seeds * situations_after_fix / plain.runs / 4;
     return {static_cast<uint32_t>(seeds), static_cast<uint32_t>(std::max<uint64_t>(1, enough))};
 }
@@ -177,6 +177,7 @@ Sample sample_of(Trials& trials, const Setup& setup, Duration time_left) {
          done = std::exchange(last, last + std::min<uint64_t>(last, 400))) {
         trials.run_seeds(setup, {done + 1, last}, [&](const RunOutcome& run) {
             count(&sample.plain, run);
+            sample.time = sample.time + run.wall;
             situations += has_situation(run.record) ? 1U : 0U;
             if (!trials.is_same_failure(run.record)) return;
             sample.first_failing_seed = std::min(sample.first_failing_seed, run.task.seed);

@@ -25,6 +25,7 @@ struct Sample {
         uint64_t failed_in_any_way = 0;
     };
     Counts plain;
+    Duration time;  // of the plain runs together
     Counts varied;  // with longer latencies, or longer timeouts
     // The plain runs in which all assumptions have held; nothing if there are no assumptions.
     std::optional<uint64_t> situations;
@@ -39,7 +40,8 @@ struct Sample {
     // So many seeds have about 16 failures, with either timing. Nothing if it has seen none,
     // or if only the bug leads to the situation.
     std::optional<uint64_t> seeds_needed() const;
-    // For the file. A quarter of the expected situations is enough, and still has 4 failures.
+    // For the file; without seeds_needed, it has the seeds that were tried. Requires a plain run.
+    // A quarter of the expected situations is enough, and still has 4 failures.
     SampleSetup setup() const;
     // "Fails with 22 of 100 seeds, and with 17 of 100 under varied timing"
     std::string words() const;

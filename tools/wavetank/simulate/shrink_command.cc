@@ -90,6 +90,8 @@ Result<int> run_shrink(const Program& program, const Arguments& arguments, Runne
     program.err << fmt::format(
         "from {} to {} lines, {}\n", lines_of(runner.engine().print(setup)).size(),
         std::count_if(lines.begin(), lines.end(), is_content), smallest.figures);
+    program.err << fmt::format("the file has {}, and takes about {} on one core\n",
+                               counted(smallest.runs, "seed", "seeds"), rounded(smallest.time));
     if (smallest.is_cut_short) {
         program.err << (code == kExitPassed
                             ? "the time ran out; a longer --duration may find a smaller scenario\n"

@@ -119,6 +119,10 @@ interrupted() {
         interrupt_after "$lines" shrink failures --to small.textproto --duration 1h -j1
         ends 1 run small.textproto
     done
+    # Without time to try other seeds, the file asks for none.
+    ends 0 shrink failures --to small.textproto --duration 1ns -j1
+    grep -q '^the file has 1 seed, and takes about' err || fail 'the cost is not shown'
+    ! grep -q sample small.textproto || fail 'the file has seeds that nobody has tried'
     interrupt_after 1 explain failures --html page.html
     [[ -s page.html ]] || fail 'explain has written no page'
 

@@ -11,7 +11,7 @@ script() {
     cat >"$1" <<END
 #!/bin/bash
 ask() {
-    for id in 1 2 3; do
+    for ((id = 1; id <= \${SERVERS:-3}; ++id)); do
         exec 3<>/dev/tcp/10.0.0.\$id/27000 && echo "\$*" >&3 && read -r -t 1 answer <&3 || continue
         [[ \$answer == NOTLEADER* || \$answer == UNKNOWN ]] || return 0
     done 2>/dev/null
@@ -61,7 +61,7 @@ part_verdicts() {
 part_workloads() {
     script count 'until [[ -e /run/recovered ]]; do ask PUT n $((++n)) && kept=$n; sleep 0.1; done
         ask GET n; [[ ${answer#VALUE } -ge $kept ]] || { echo "has lost $kept"; exit 1; }'
-    ends 0 run --swarm --seeds 1..2 "${good[@]}" --workload './count' --client none --check-determinism
+    ends 0 run --swarm --seeds 1..2 "${good[@]}" --workload 'SERVERS={servers} ./count' --client none --check-determinism
     script once 'ask PUT n 1 || exit 2; until [[ -e /run/recovered ]]; do sleep 0.1; done
         ask GET n; [[ $answer == "VALUE 1" ]] || { echo "has lost its write"; exit 1; }'
     server lossy '/fdatasync(log_file)/d; s/^        report();//'
@@ -82,6 +82,9 @@ part_workloads() {
     ends 1 "${calm[@]}" --workload './history 2'
     says 'linearizability at .*the history of the workloads'
     ends 2 "${calm[@]}" --workload "sh -c 'echo nonsense >/data/history'"
+    # Without clients and {election_ms}, nothing shows how long an election takes.
+    ends 0 run calm.textproto --seed 1 --exec "./good ${words/\{election_ms\}/300}" --client none \
+        --check "bash -c '((EPOCHSECONDS > 1700000030))'"
 }
 
 part_faults() {
@@ -97,6 +100,22 @@ part_faults() {
     ends 0 shrink found/*/ -j 1 --to small.textproto
     grep -q 'fault: "WAVETANK_ON=disk' small.textproto || fail "the shrunk file has no fault"
     ends 1 run small.textproto -j 1
+    # A crash aims at a rename. This start needs both files or none, but creates one after the other.
+    printf '#!/bin/sh\n[ -e a ] && [ ! -e b ] && exit 1\n[ -e a ] || (touch x; mv x a; sync; touch b; sync) &\nexec /app/good "$@"\n' >renames
+    chmod +x renames
+    local rare='story: "Renames." duration: "1s" disk { write { constant: "5ms" } } nemesis { crash: 1 interval { constant: "900ms" }'
+    echo "$rare }" >rare.textproto
+    ends 0 run rare.textproto --seeds 1..4 --exec "./renames $words" -j 1
+    echo "$rare ambush: \"100%\" }" >rare.textproto
+    ends 1 run rare.textproto --seeds 1..4 --exec "./renames $words" -j 1
+    says 'exits with status 1'
+    # The swarm starts no more servers than vote.
+    for seed in {1..6}; do
+        ends 0 run --swarm --seed "$seed" --print-scenario --exec "WAVETANK_VOTERS_MAX=3 ./good $words"
+        says '^servers: [123]$'
+    done
+    ends 64 run --swarm --exec "WAVETANK_VOTERS_MAX=2 ./good $words"
+    says 'give a number of 3 or more'
 }
 
 part_steps() {
@@ -137,7 +156,13 @@ part_steps() {
         step { when { logs: "I am 4" } within: "1s" }'
     steps 1 "$spare"' step { after: "2s" wait {} }'
     says 'server 4 exits'
-    steps 0 "$spare"' step { run { setup: "true" removes { servers: 4 } } } step { after: "2s" wait {} }'
+    local removed=' step { run { setup: "true" removes { servers: 4 } } } step { after: "2s" wait {} }'
+    steps 0 "$spare$removed"
+    steps 1 "${spare/exec sleep 1/sleep 1; kill -SEGV \$\$}$removed"
+    says SIGSEGV
+    # A damaged byte may stop a server, which then has not crashed.
+    steps 0 'disk { storage: SQLITE } step { when { operations_ok: 30 } rot_disk { target { servers: 2 } } }
+        step { crash { target { servers: 2 } restart_after: "10ms" } } step { after: "1s" wait {} }' --details
     # The cluster goes back to empty disks. Only what was written after the mark may be lost.
     local marks='clients { mix { get: 1 put: 1 } think { constant: "10ms" } } step { mark { name: "early" } }
         step { when { operations_ok: 30 } mark { name: "late" } } step { lose_disk { target { all: true } } }'
