@@ -130,7 +130,8 @@ Setup draw_swarm(uint64_t seed, SwarmTarget target, const SwarmFit& fit) {
     const bool varies = seed >= variation_of(0, 1);
     Draws draws = varies ? Draws(seed % kVariedSeeds, seed / kVariedSeeds) : Draws(seed);
     Setup setup = draw_any_size(seed, draws, target, fit);
-    for (uint64_t attempt = 1; setup.servers > fit.servers_max; ++attempt) {
+    const auto [least, most] = fit.servers;
+    for (uint64_t attempt = 1; setup.servers < least || setup.servers > most; ++attempt) {
         draws = Draws(mix(seed, attempt));
         setup = draw_any_size(seed, draws, target, fit);
     }

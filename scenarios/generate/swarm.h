@@ -17,6 +17,7 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 
 #include "sim/setup/setup.h"
 
@@ -36,9 +37,9 @@ enum class SwarmTarget : uint8_t { HiddenLog, FixedMembers, Library, Application
 
 // What else the swarm must know of the system.
 struct SwarmFit {
-    uint64_t percent_with_rounds = 0;   // of the seeds; see NemesisSetup::majority_rounds
-    SystemSetup system = {};            // the times of the seeds follow those of an executable
-    uint32_t servers_max = UINT32_MAX;  // at least 3
+    uint64_t percent_with_rounds = 0;  // of the seeds; see NemesisSetup::majority_rounds
+    SystemSetup system = {};           // the times of the seeds follow those of an executable
+    std::pair<uint32_t, uint32_t> servers = {1, UINT32_MAX};  // least and most; 3 lies between
 };
 // The share that has caught most bugs of such a system (docs/figures.md).
 uint64_t percent_with_rounds(const SystemSetup& system);

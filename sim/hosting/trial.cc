@@ -43,8 +43,8 @@ std::vector<std::string> shell_words_of(const std::string& command) {
     return words.ok() ? std::move(words.value()) : std::vector<std::string>();
 }
 
-std::optional<uint32_t> voters_max_of(const std::string& command) {
-    return voters_max_of_command(command);
+std::optional<std::pair<uint32_t, uint32_t>> cluster_sizes_of(const std::string& command) {
+    return servers_of_command(command);
 }
 
 int64_t usual_date() {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/base/result.h"
@@ -26,8 +27,8 @@ Result<LibraryExports> exports_of_library(const std::string& path);
 Result<ExecutableTraits> traits_of(const Executable& executable);
 // The words of a command, with the quotes and backslashes of a POSIX shell; none if it is wrong.
 std::vector<std::string> shell_words_of(const std::string& command);
-// Nothing if the command does not limit the number of its cluster's voters.
-std::optional<uint32_t> voters_max_of(const std::string& command);
+// The least and the most servers that the swarm may start. Nothing if the command does not say.
+std::optional<std::pair<uint32_t, uint32_t>> cluster_sizes_of(const std::string& command);
 
 // Dates are seconds since 1970. A run begins at the usual one, unless its command sets another.
 int64_t usual_date();

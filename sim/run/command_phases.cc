@@ -35,10 +35,18 @@ Duration poll_time(const Setup& setup) {
 // Returns true if it calls begin_faults later.
 bool Simulation::Impl::set_up() {
     const Executable& executable = setup_.system.executable;
+    const auto give_up = [this](const std::string& why) {
+        const bool may_be_size = !began_ && !setup_.is_from_file && setup_.servers != 3;
+        cut_short(!may_be_size
+                      ? why
+                      : fmt::format("this run has {}; if the cluster needs three, begin the "
+                                    "server's command with WAVETANK_SERVERS=3; {}",
+                                    counted(setup_.servers, "server", "servers"), why));
+    };
     faults_.commands().judge_by({.findings = &findings_,
                                  .judges_assertions = setup_.oracles,
                                  .patience = patience_of(setup_),
-                                 .give_up = [this](const std::string& why) { cut_short(why); }});
+                                 .give_up = give_up});
     if (executable.setups.empty() && executable.workloads.empty()) return false;
     clients_.run(false);
     clients_.stop_outages(true);

@@ -171,7 +171,7 @@ Setup SimulationEngine::draw(uint64_t seed) const {
                                                                      : SwarmTarget::Application;
     SwarmFit fit{examples_.empty() ? percent_with_rounds(system_) : 0, system_};
     if (system_.is_executable())
-        fit.servers_max = voters_max_of(system_.executable.command).value_or(fit.servers_max);
+        fit.servers = cluster_sizes_of(system_.executable.command).value_or(fit.servers);
     Setup setup = draw_swarm(seed, target, fit);
     setup.system = system_;
     if (!system_.empty()) leave_out_impossible_parts(&setup);

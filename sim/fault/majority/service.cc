@@ -114,7 +114,7 @@ void MajorityRounds::on_stuck(const std::string& symptom) {
         return context_.on_stuck(std::move(what));
     context_.on_doubt(what +
                       "; that is a bug if all servers vote, which an executable does not show; if "
-                      "only three do, begin its command with WAVETANK_VOTERS_MAX=3");
+                      "only three do, begin its command with WAVETANK_SERVERS=1..3");
 }
 
 }  // namespace wavetank

@@ -112,10 +112,17 @@ Result<bool> read_setting(std::string_view word, CommandLine* line) {
     } else if (name == "WAVETANK_ON") {
         if (value != "server" && value != "disk") return refuse("the values are server and disk");
         line->place = value == "disk" ? CommandPlace::Disk : CommandPlace::Server;
-    } else if (name == "WAVETANK_VOTERS_MAX") {
-        uint32_t& voters = line->voters_max.emplace();
-        if (std::from_chars(value.begin(), value.end(), voters).ptr != value.end() || voters < 3)
-            return refuse("give a number of 3 or more");
+    } else if (name == "WAVETANK_SERVERS") {
+        const std::size_t dots = value.find("..");
+        const auto number = [](std::string_view text) {
+            uint32_t count = 0;
+            return std::from_chars(text.begin(), text.end(), count).ptr == text.end() ? count : 0;
+        };
+        const uint32_t least = number(value.substr(0, dots));
+        const uint32_t most = dots == value.npos ? least : number(value.substr(dots + 2));
+        if (least == 0 || least > 3 || most < 3)
+            return refuse("give 3, or a range such as 1..3 or 3..5; the trial run has 3 servers");
+        line->servers = {least, most};
     } else {
         return line->machine.read(word);
     }
@@ -228,8 +235,8 @@ std::optional<Duration> date_of_command(std::string_view command) {
     return settings_of(command).machine.date;
 }
 
-std::optional<uint32_t> voters_max_of_command(std::string_view command) {
-    return settings_of(command).voters_max;
+std::optional<std::pair<uint32_t, uint32_t>> servers_of_command(std::string_view command) {
+    return settings_of(command).servers;
 }
 
 }  // namespace wavetank

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/base/result.h"
@@ -33,12 +34,13 @@ struct CommandLine {
     bool relies_on_ext4 = false;           // it begins with WAVETANK_FILE_SYSTEM=ext4
     MachineSettings machine = {};
     CommandPlace place = CommandPlace::Apart;
-    std::optional<uint32_t> voters_max = {};  // WAVETANK_VOTERS_MAX; at least 3
+    // WAVETANK_SERVERS: the least and the most. 3 lies between them.
+    std::optional<std::pair<uint32_t, uint32_t>> servers = {};
 };
 // Other leading words NAME=value go to the environment, and ./ becomes the project's folder.
 Result<CommandLine> command_line_of(std::string_view command, const wt_host& host);
 // These two: nothing if it sets none, or has a mistake.
 std::optional<Duration> date_of_command(std::string_view command);
-std::optional<uint32_t> voters_max_of_command(std::string_view command);
+std::optional<std::pair<uint32_t, uint32_t>> servers_of_command(std::string_view command);
 
 }  // namespace wavetank

@@ -59,10 +59,10 @@ std::optional<Error> mistake_of_commands(const Executable& executable, const wt_
     for (const auto& [option, command] : all) {
         const Result<CommandLine> line = command_line_of(command, numbers);
         if (!line.ok()) return Error{fmt::format("--{}: {}", option, line.error().message)};
-        if (option != "exec" && (line.value().machine.date || line.value().voters_max)) {
+        if (option != "exec" && (line.value().machine.date || line.value().servers)) {
             return Error{fmt::format("--{}: {} belongs at the beginning of the server's command",
                                      option,
-                                     line.value().voters_max ? "WAVETANK_VOTERS_MAX" : "the date")};
+                                     line.value().servers ? "WAVETANK_SERVERS" : "the date")};
         }
         if (option.ends_with("exec") && line.value().place != CommandPlace::Apart)
             return Error{

@@ -109,13 +109,15 @@ part_faults() {
     echo "$rare ambush: \"100%\" }" >rare.textproto
     ends 1 run rare.textproto --seeds 1..4 --exec "./renames $words" -j 1
     says 'exits with status 1'
-    # The swarm starts no more servers than vote.
+    # The swarm keeps to the sizes that a server can have.
     for seed in {1..6}; do
-        ends 0 run --swarm --seed "$seed" --print-scenario --exec "WAVETANK_VOTERS_MAX=3 ./good $words"
-        says '^servers: [123]$'
+        ends 0 run --swarm --seed "$seed" --print-scenario --exec "WAVETANK_SERVERS=3 ./good $words" --fault true
+        says '^servers: 3$'
     done
-    ends 64 run --swarm --exec "WAVETANK_VOTERS_MAX=2 ./good $words"
-    says 'give a number of 3 or more'
+    ends 64 run --swarm --exec "WAVETANK_SERVERS=4..5 ./good $words"
+    says 'the trial run has 3 servers'
+    ends 2 run --swarm --seed 2 "${good[@]}" --client none --setup 'test {servers} = 3' --check true
+    says 'WAVETANK_SERVERS=3'
 }
 
 part_steps() {
