@@ -291,6 +291,12 @@ void tell_disk_errors(Teller& teller, bool is_concerned) {
     }
 }
 
+void tell_last_crash(Teller& teller, ServerId server) {
+    const Found crashes =
+        teller.find(Kind::Down, [&](const Moment& m) { return m.server == server; });
+    if (!crashes.empty()) tell_fault(teller, Teller::Main, *crashes.back());
+}
+
 void tell_lost_data(Teller& teller) {
     const Subject& subject = teller.subject();
     if (!subject.indexes.empty()) {

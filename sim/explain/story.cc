@@ -148,6 +148,9 @@ void tell_death(Teller& teller, const Finding& finding) {
     if (finding.subject.servers.empty()) return;
     const ServerId server = finding.subject.servers.front();
     tell_position(teller, Teller::Cause, server);
+    // Nothing else tells what its disk holds, and a large server reads that long after its start.
+    if (!teller.course().shown.entries && !finding.proved.others_are_needless)
+        tell_last_crash(teller, server);
     tell_snapshots(teller);
     const Said* came = nullptr;
 

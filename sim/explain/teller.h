@@ -139,6 +139,8 @@ void tell_faults(Teller& teller, const Suspects& suspects);
 void tell_faults_in_force(Teller& teller);
 // The last faults of any server, for a failure that names none.
 void tell_last_faults(Teller& teller);
+// The crash after which this server has last started, if it has had one.
+void tell_last_crash(Teller& teller, ServerId server);
 // The last faults that have lasted until the recovery.
 void tell_faults_before_recovery(Teller& teller);
 // The last error that a server of a library or an executable has got from its disk. Only of the

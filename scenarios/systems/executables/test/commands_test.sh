@@ -101,14 +101,19 @@ part_faults() {
     grep -q 'fault: "WAVETANK_ON=disk' small.textproto || fail "the shrunk file has no fault"
     ends 1 run small.textproto -j 1
     # A crash aims at a rename. This start needs both files or none, but creates one after the other.
-    printf '#!/bin/sh\n[ -e a ] && [ ! -e b ] && exit 1\n[ -e a ] || (touch x; mv x a; sync; touch b; sync) &\nexec /app/good "$@"\n' >renames
+    cat >renames <<'END'
+#!/bin/sh
+[ -e a ] && [ ! -e b ] && sleep 0.5 && exit 1
+[ -e a ] || (touch x; mv x a; sync; touch b; sync) &
+exec /app/good "$@" >/dev/null
+END
     chmod +x renames
     local rare='story: "Renames." duration: "1s" disk { write { constant: "5ms" } } nemesis { crash: 1 interval { constant: "900ms" }'
     echo "$rare }" >rare.textproto
     ends 0 run rare.textproto --seeds 1..4 --exec "./renames $words" -j 1
     echo "$rare ambush: \"100%\" }" >rare.textproto
-    ends 1 run rare.textproto --seeds 1..4 --exec "./renames $words" -j 1
-    says 'exits with status 1'
+    ends 1 run rare.textproto --seeds 1..4 --exec "./renames $words" -j 1 --stop-on-failure
+    says 'server . +crashes[,;]'
     # The swarm keeps to the sizes that a server can have.
     for seed in {1..6}; do
         ends 0 run --swarm --seed "$seed" --print-scenario --exec "WAVETANK_SERVERS=3 ./good $words" --fault true
