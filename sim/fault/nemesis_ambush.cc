@@ -2,7 +2,7 @@
 // for each: what to hold, and which fault follows. It repeats that plan, because many defects need
 // the same coincidence twice.
 #include "sim/fault/nemesis.h"
-#include "sim/world/rare_states.h"
+#include "sim/record/rare_states.h"
 
 namespace wavetank {
 namespace {

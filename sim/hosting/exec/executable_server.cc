@@ -18,7 +18,7 @@
 #include "sim/hosting/last_event_mark.h"
 #include "sim/hosting/library/start_delay.h"
 #include "sim/record/oracles.h"
-#include "sim/world/rare_states.h"
+#include "sim/record/rare_states.h"
 
 namespace wavetank {
 namespace {

@@ -1,4 +1,4 @@
-// The rare states (pair_coverage.h) that have a fault of their own.
+// The rare states (pairs.h) that have a fault of their own.
 #pragma once
 
 namespace wavetank {
