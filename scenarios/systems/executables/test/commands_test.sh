@@ -105,7 +105,7 @@ part_faults() {
 #!/bin/sh
 [ -e a ] && [ ! -e b ] && sleep 0.5 && exit 1
 [ -e a ] || (touch x; mv x a; sync; touch b; sync) &
-exec /app/good "$@" >/dev/null
+exec /app/good "$@" >/dev/null 2>&1
 END
     chmod +x renames
     local rare='story: "Renames." duration: "1s" disk { write { constant: "5ms" } } nemesis { crash: 1 interval { constant: "900ms" }'
