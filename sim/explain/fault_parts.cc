@@ -256,10 +256,12 @@ void tell_last_faults(Teller& teller) {
     constexpr std::size_t kFaultsMax = 6;
     const Course& course = teller.course();
     const std::size_t size_max = teller.size() + kFaultsMax;
+    std::size_t commands = 0;  // they are frequent, and would hide one long fault
     for (auto m = course.moments.rbegin(); m != course.moments.rend(); ++m) {
         const bool is_repair = course.recovery != 0 && m->event >= course.recovery;
-        if (is_fault(*m) && !is_repair && teller.size() < size_max)
-            tell_fault(teller, Teller::Fault, *m);
+        if (!is_fault(*m) || is_repair || teller.size() >= size_max) continue;
+        const bool is_command = m->kind == Kind::Fault && m->fault == FaultKind::Command;
+        if (!is_command || ++commands <= kFaultsMax / 2) tell_fault(teller, Teller::Fault, *m);
     }
 }
 

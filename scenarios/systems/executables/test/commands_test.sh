@@ -129,6 +129,10 @@ part_steps() {
     local served='step { when { operations_ok: 3 } }'
     steps 1 "$served"' step { run { check: "false" } }'
     says "the check 'false'"
+    # Many commands do not hide an earlier fault in the explanation.
+    steps 1 "$served"' step { pause { target { servers: 2 } resume_after: "10ms" } }
+        step { repeat { times: 7 step { after: "20ms" run { fault: "true" } } } }' --check false
+    says 'server 2 +is paused'
     steps 2 'step { run { fault: "sh -c /app/missing" } }'
     steps 0 "$served"' step { run { fault: "sh -c \"touch busy; sleep 3; rm busy\"" } }' --check 'test ! -e busy'
     # A server that a command stops has not crashed.
