@@ -56,7 +56,8 @@ SHARED = ("Hardware: ", "Build: ")
 
 HEADLINE = re.compile(r"(?<=<!-- headline: begin -->\n).*?(?=<!-- headline: end -->)", re.DOTALL)
 # The README quotes the first paragraph of these parts if it begins so, and adds the remark.
-QUOTED = [("published", r"\d+ of", ""), ("upstream", r"\d+ of", ""),
+QUOTED = [("published", r"\d+ of", " They were at hand while the swarm was written."),
+          ("upstream", r"\d+ of", ""),
           ("bugs", r"\d+ of", " These bugs are model-written, and were at hand while the checks "
            "were written."),
           ("cluster", "With", ""), ("compare", "Wavetank commits", "")]
