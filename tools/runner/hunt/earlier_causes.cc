@@ -94,7 +94,8 @@ EarlierCauses try_earlier_causes(Runner& runner, HuntResults& results,
         const ScenarioOrigin origin = origin_of(known.text);
         if (!setup.ok() || (!origin.application.empty() && !runner.has_application())) continue;
         OneRunOptions options;
-        if (origin.check_determinism) options.time_of_new_process = runner.options().timeout;
+        if (origin.check_determinism)
+            options.time_of_new_process = runner.options().timeout_for(setup.value().system);
         const RunRecord record = first_failure(runner, setup.value(), known.file_seed, options);
         if (record.verdict() == Verdict::Pass && lost_need(origin, setup.value().system).empty())
             earlier.passing.insert(known.cause);
