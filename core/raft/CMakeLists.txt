@@ -1,7 +1,7 @@
 wavetank_layer(NAME core/raft
     SOURCES election.cc entry.cc follower.cc fork.cc invariants.cc lease.cc log.cc no_vote.cc
             membership.cc messages.cc deferred_messages.cc options.cc proposals.cc raft.cc read_index.cc reasons.cc replication.cc
-            snapshot.cc transfer.cc writes.cc
+            slack.cc snapshot.cc transfer.cc writes.cc
     DEPS core/base core/quorum)
 
 # Stories: one test for each file in test/stories. A new story relinks the program, so that it is

@@ -84,9 +84,9 @@ ChangeStatus Raft::begin_change(const ChangeMembers& change) {
 bool Raft::majority_votes(const Members& target) const {
     const auto ready = [&](ServerId id) {
         const Progress* peer = progress(id);
-        return id == options_.id ||
-               (peer != nullptr && peer->votes && peer->match_index && is_heard(*peer) &&
-                peer->acknowledged_round >= lead_->change->asked_round);
+        return id == options_.id || (peer != nullptr && peer->votes && peer->match_index &&
+                                     now_ - peer->last_contact < quorum_timeout() &&
+                                     peer->acknowledged_round >= lead_->change->asked_round);
     };
     const auto count = std::count_if(target.voters.begin(), target.voters.end(), ready);
     if (static_cast<std::size_t>(count) <= target.voters.size() / 2) return false;
@@ -212,12 +212,13 @@ bool Raft::catch_up() {
     const Duration took = now_ - change.round_began;
     if (!round_over) {
         // The product of the two options may be too large.
-        if (took / options_.catch_up_rounds_max < options_.election_timeout_max) return false;
+        if (took / options_.catch_up_rounds_max < options_.election_timeout_max + slack_.time())
+            return false;
         SOMETIMES("a new voter does not catch up in time");
         end_change(ChangeStatus::CatchUpFailed);
         return false;
     }
-    if (took < options_.election_timeout_min) {
+    if (took < quorum_timeout()) {
         change.catching_up = false;
         return true;
     }

@@ -413,7 +413,7 @@ void LeaderOracle::judge_quorum(const ServerStep& step, const Leader& leader) {
     };
     if (shadow_.majority(shadow_.configuration_of(server), hears)) return;
     const Duration silence = now - majority_heard(server);
-    if (silence < server.options.election_timeout_min) return;
+    if (silence < server.options.election_timeout_min + step.slack) return;
     findings_.report(
         kQuorumCheck,
         "server {} continues to lead term {}, although no majority has answered it for {}",

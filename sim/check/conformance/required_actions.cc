@@ -6,6 +6,7 @@ namespace wavetank {
 RequiredActions::RequiredActions(SafetyOracles& oracles, Findings& findings)
     : oracles_(oracles),
       shadow_(oracles.shadow()),
+      slow_votes_(shadow_),
       leaders_(shadow_, findings),
       answers_(shadow_, findings, leaders_),
       timers_(shadow_, findings),
@@ -33,9 +34,10 @@ void RequiredActions::on_step(const ServerShadow& server, const Observation& now
     const Instant wanted = now.output->deadline;
     const bool wakes = wanted != Instant::never();
     const Instant deadline = wakes ? wanted + (server.memory.local_time - now.clock.local) : wanted;
-    const ServerStep step{.now = now,
-                          .server = server,
-                          .deadline = now.drained() ? deadline : Instant{INT64_MIN / 2}};
+    ServerStep step{.now = now,
+                    .server = server,
+                    .deadline = now.drained() ? deadline : Instant{INT64_MIN / 2}};
+    step.slack = slow_votes_.slack_after(step);
     answers_.on_step(step);
     const std::size_t proposals = oracles_.open_proposals(server);
     if ((step.handled || now.part == StepPart::Drain) && admission_.has_work(step)) {

@@ -16,6 +16,7 @@
 #include "sim/check/conformance/flow.h"
 #include "sim/check/conformance/leaders.h"
 #include "sim/check/conformance/local_work.h"
+#include "sim/check/conformance/slow_votes.h"
 #include "sim/check/conformance/status_answers.h"
 #include "sim/check/conformance/timers.h"
 #include "sim/check/safety/safety_oracles.h"
@@ -48,6 +49,7 @@ class RequiredActions {
 
     SafetyOracles& oracles_;
     Shadow& shadow_;
+    SlowVotes slow_votes_;
     LeaderOracle leaders_;
     AnswerOracle answers_;
     TimerOracle timers_;

@@ -23,6 +23,7 @@ struct ServerStep {
     // The requested wake-up, in the server's time, which never goes back. Within a turn there is
     // none yet, and this is before all times.
     Instant deadline;
+    Duration slack = {};  // the most that the server may add to a timeout (slow_votes.h)
     const Recv* recv = handled ? std::get_if<Recv>(now.input) : nullptr;  // null: no message
     bool only_commit_events = only_commits(*now.output);
     // The server refused the message as invalid.

@@ -6,6 +6,7 @@
 
 #include "core/base/inlining.h"
 #include "core/base/text.h"
+#include "core/raft/slack.h"
 #include "sim/check/safety/elections.h"
 #include "sim/record/oracles.h"
 
@@ -43,7 +44,7 @@ void TimerOracle::begin_timeout(const ServerStep& step, Timers& timers, const ch
     timers.waits_for_disk = false;
     timers.since = step.server.memory.local_time;
     timers.least = options.election_timeout_min + handicap;
-    timers.most = options.election_timeout_max + handicap;
+    timers.most = options.election_timeout_max + handicap + step.slack * kSlacksPerTimeoutMax;
 }
 
 // True if a message that was processed or sent in this step restarts the timeout. The events are
@@ -137,7 +138,7 @@ void TimerOracle::count_votes(const ServerStep& step, Timers& timers) {
 void TimerOracle::judge_randomness(const ServerStep& step, Timers& timers) {
     const Options& options = step.server.options;
     const Duration drawn = step.deadline - (timers.since + timers.least);
-    if (drawn.nanos <= 0 ||
+    if (drawn.nanos <= 0 || step.slack > Duration{} ||
         options.election_timeout_max - options.election_timeout_min < kWideEnough) {
         return;
     }
@@ -261,7 +262,7 @@ void TimerOracle::judge_disk(const ServerStep& step, const Timers& timers) {
     const Duration still = server.memory.local_time - timers.disk_moved;
     const bool writes = step.now.output->write.id != WriteId();
     const bool busy = server.disk.unsynced_count > (writes ? 1U : 0U);
-    if (step.leads_on && step.woken() && busy && still >= latest) {
+    if (step.leads_on && step.woken() && busy && still >= latest + step.slack) {
         findings_.report(
             kQuorumCheck,
             "server {} continues to lead term {}, although its disk has finished no write for {}",

@@ -8,7 +8,8 @@
 // be random over their whole range: servers with equal timeouts would split the votes again and
 // again. A candidate becomes leader in the step in which it gets the votes of a majority, also
 // after its timeout. A pre-candidate campaigns in the step in which it gets the pre-votes of a
-// majority. A server that may not campaign stops asking its leader after the timeout.
+// majority. A server that may not campaign stops asking its leader after the timeout. After a slow
+// election, the upper limits here are longer (slow_votes.h).
 //
 // --- Heartbeats (paper 5.2) ---
 //
