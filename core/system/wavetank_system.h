@@ -164,9 +164,10 @@ struct wt_host {
      * Linux (docs/linux.md), and returns the result or a negative errno.
      *
      * After WT_CALL_WAITS, wavetank_synced is called with the token when the call may go on. Then
-     * make it again. It must have no timeout. After WT_CALL_NOT_SIMULATED, `deed` may say what the
-     * server has tried. Between two events, the call must leave no lasting change. The addresses
-     * of a mapping stay reserved after a crash. */
+     * make it again. It must have no timeout. With WT_CALL_NOT_SIMULATED or an errno, `deed` may
+     * say what the server has tried. Between two events, the call must leave no lasting change. The
+     * addresses of a mapping stay reserved after a crash. The upper 32 bits of the token name the
+     * process that calls. */
     int64_t (*system_call)(wt_host*, wt_system_call* call);
 };
 
@@ -363,7 +364,6 @@ void wavetank_hold_ups(const wt_hold_ups* now);
  *
  * WT_SHOWS_ONLY_APPLIED: `commit` and `last` of wt_state are copies of `applied`, because the
  * library does not tell them. Results then do not speak of them.
- * WT_NO_MACHINE_CALLS: has no effect.
  * WT_SHARES_CLOCK: its servers use `elapsed` instead of `now`, so faults of clocks are left out.
  * WT_NO_LEARNERS: wavetank_learners is exported by a kit, but the Raft has no learners.
  * WT_HOLDS_UP: it carries out the `hold_ups` of a scenario; see wavetank_hold_ups.
@@ -384,7 +384,7 @@ void wavetank_hold_ups(const wt_hold_ups* now);
  */
 enum {
     WT_SHOWS_ONLY_APPLIED = 1,
-    WT_NO_MACHINE_CALLS = 2,
+    /* 2 is not free: built libraries set it. */
     WT_SHARES_CLOCK = 4,
     WT_REPLACES_USELESS_LEADERS = 8,
     WT_COMPLETES_ORDERS = 16,

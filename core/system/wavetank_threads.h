@@ -29,8 +29,7 @@ extern "C" {
  * WT_SYNCS_COVER_ALL_NAMES: the file system promises what ext4 does. Any sync also stores all
  * earlier creations, renames and removals, a crash keeps these in their order, and a rename that
  * replaces a file survives only with its data. Otherwise each needs a sync of its folder, as
- * fsync(2) says. WT_OWN_SOCKETS_AND_FILES: has no effect, because each library has the simulated
- * Linux.
+ * fsync(2) says.
  *
  * The other two show whether a failure needs a race.
  *
@@ -39,7 +38,7 @@ extern "C" {
 enum {
     WT_NO_SWITCHES = 1,
     WT_NO_HOLD_UPS = 2,
-    WT_OWN_SOCKETS_AND_FILES = 4,
+    /* 4 is not free: built libraries set it. */
     WT_SYNCS_COVER_ALL_NAMES = 8
 };
 __attribute__((visibility("default"))) int wavetank_threads(void);

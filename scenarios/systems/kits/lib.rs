@@ -11,15 +11,13 @@ mod wavetank_system;
 
 pub use wavetank_system::{request_of, Call, Entry, Events, Host, Journal, Sent, Snapshot, Store, Syncs};
 pub use wavetank_system::{COMPLETES_ORDERS as COMPLETES_ADMIN_REQUESTS, REPLACES_USELESS_LEADERS};
-pub use wavetank_system::{DISK_DAMAGE, DISK_ERRORS, NO_MACHINE_CALLS, SHOWS_ONLY_APPLIED, STOPS_ON_PURPOSE};
+pub use wavetank_system::{DISK_DAMAGE, DISK_ERRORS, SHOWS_ONLY_APPLIED, STOPS_ON_PURPOSE};
 pub use wavetank_system::{NO_DEMOTION, NO_LEADER_REMOVAL, NO_OLD_IDS, NO_TRANSFERS};
 
 /// For [`ThreadedServer::threads`]: no thread is interrupted so that another one runs.
 pub const NO_SWITCHES: i32 = 1;
 /// For [`ThreadedServer::threads`]: no thread is delayed while it could run.
 pub const NO_HOLD_UPS: i32 = 2;
-/// For [`ThreadedServer::threads`]. It has no effect: the Raft's sockets and files are always simulated.
-pub const OWN_SOCKETS_AND_FILES: i32 = 4;
 /// For [`ThreadedServer::threads`]: a new name is durable after any sync, not only after that of its folder.
 pub const SYNCS_COVER_ALL_NAMES: i32 = 8;
 /// For [`Server::traits`]: a store has only reads and writes, so it gets no [`Operation::CompareAndSet`].

@@ -20,7 +20,6 @@ pub const NO_DEMOTION: i32 = 8;
 pub const DISK_ERRORS: i32 = 1;
 pub const DISK_DAMAGE: i32 = 2;
 pub const SHOWS_ONLY_APPLIED: i32 = 1;
-pub const NO_MACHINE_CALLS: i32 = 2;
 pub const REPLACES_USELESS_LEADERS: i32 = 8;
 pub const COMPLETES_ORDERS: i32 = 16;
 pub const STOPS_ON_PURPOSE: i32 = 128;
@@ -350,8 +349,6 @@ impl Events {
         let mut name = 0;
         (unsafe { wt_timer_due(self.timers, &mut name) } != 0).then_some(name)
     }
-    // Changes nothing, because a failed call always ends its connection.
-    pub fn reconnect_on_failure(&mut self) {}
     // From now on, this server gets one request in `one_in` a second time, late.
     pub fn repeat_late(&mut self, one_in: u32) {
         unsafe { wt_calls_repeat_late(self.calls, one_in) }

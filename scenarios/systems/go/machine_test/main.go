@@ -166,7 +166,6 @@ func init() {
 	if name == "init_listens" {
 		get(net.Listen("tcp", "127.0.0.1:0"))
 	}
-	wavetank.OwnSocketsAndFiles = name == "conn" // it has no effect
 	if os.Getenv("EXT4") != "" {
 		wavetank.ExactFolderSyncs = false
 	}

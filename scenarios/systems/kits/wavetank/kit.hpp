@@ -141,8 +141,6 @@ class Server {
         const Lock lock(mutex_);
         replies_.emplace(wt_call(calls_.get(), to, raw(request), timeout), std::move(done));
     }
-    // Changes nothing, because a failed call always ends its connection.
-    void reconnect_on_failure() {}
     // From now on, `serve` gets one request in `one_in` a second time, late.
     void repeat_late(uint32_t one_in) {
         const Lock lock(mutex_);

@@ -16,9 +16,6 @@ import (
 	"unsafe"
 )
 
-// OwnSocketsAndFiles has no effect: the sockets and files of packages net and os are always simulated.
-var OwnSocketsAndFiles bool
-
 // ExactFolderSyncs makes a new, renamed or removed name durable only by a Sync of its folder, as fsync(2) says. If an
 // init function sets it to false, any Sync does that, as in ext4.
 var ExactFolderSyncs = true

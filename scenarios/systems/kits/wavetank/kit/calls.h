@@ -99,11 +99,6 @@ WT_KIT wt_calls* wt_calls_open(wt_timers* timers) {
     return calls;
 }
 
-/* Changes nothing, because a failed call always ends its connection. */
-WT_KIT void wt_calls_reconnect_on_failure(wt_calls* calls) {
-    (void)calls;
-}
-
 /* From now on, this server gets one request in `one_in` a second time, up to four election timeouts
  * later, as from a client or a proxy that retries. The second answer is dropped. 0 means none. */
 WT_KIT void wt_calls_repeat_late(wt_calls* calls, uint32_t one_in) {
