@@ -182,7 +182,7 @@ bool Faults::ask_for(const MembersRequest& wanted) {
     const uint64_t request =
         requests_.ask(*leader, RequestKind::ChangeMembers, encode(wanted), acting_step());
     if (request == 0) return false;
-    const ClientReply* answer = world_.answer_to(request);
+    const ClientReply* answer = world_.admin_requests().answer_to(request);
     const bool accepted = answer == nullptr || answer->status == ReplyStatus::Ok;
     if (accepted) health_.asked_for(*leader, term, Configuration(wanted.members));
     return accepted;
@@ -205,7 +205,7 @@ void Faults::act(const TransferLeadership& transfer) {
     const bool early = world_.node(*leader).is_new_leader();
     const uint64_t request =
         requests_.ask(*leader, RequestKind::Transfer, encode(TransferRequest{to}), acting_step());
-    const ClientReply* answer = request == 0 ? nullptr : world_.answer_to(request);
+    const ClientReply* answer = request == 0 ? nullptr : world_.admin_requests().answer_to(request);
     if (early && answer != nullptr && answer->status == ReplyStatus::Busy) {
         early_transfer_ = {*leader, to};
     }

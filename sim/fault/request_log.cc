@@ -91,7 +91,7 @@ void RequestLog::repeat_last_transfer(uint32_t leader, std::string_view body) {
 bool RequestLog::is_done(std::size_t position) const {
     const Request& request = requests_.at(position);
     if (request.number == 0 || request.changes_nothing) return false;
-    const ClientReply* answer = world_.answer_to(request.number);
+    const ClientReply* answer = world_.admin_requests().answer_to(request.number);
     const ReplyStatus status = answer == nullptr ? ReplyStatus::Unknown : answer->status;
     if (status != ReplyStatus::Ok && status != ReplyStatus::Unknown) return false;
     if (request.kind == RequestKind::Transfer)
@@ -138,7 +138,7 @@ bool RequestLog::has_begun_any(RequestKind kind) const {
 std::optional<Reason> RequestLog::refusal_of(const Request& request) const {
     if (request.changes_nothing) return plain_reason("these were the members already");
     if (request.number == 0) return request.obstacle;
-    const ClientReply* answer = world_.answer_to(request.number);
+    const ClientReply* answer = world_.admin_requests().answer_to(request.number);
     if (answer == nullptr || answer->status == ReplyStatus::Ok) return std::nullopt;
     return reason_of(*answer, request.obstacle);
 }
@@ -148,7 +148,7 @@ std::optional<RequestLog::Repeated> RequestLog::repeated_since(std::size_t posit
     for (std::size_t i = size(); i > position; --i) {
         const Request& request = requests_[i - 1];
         if (request.number == 0 || request.words != requests_.back().words) break;
-        const ClientReply* answer = world_.answer_to(request.number);
+        const ClientReply* answer = world_.admin_requests().answer_to(request.number);
         const ReplyStatus status = answer == nullptr ? ReplyStatus::Unknown : answer->status;
         const bool is_refused = status != ReplyStatus::Ok && status != ReplyStatus::Unknown;
         ++answers[{request.receiver, is_refused,
@@ -169,7 +169,8 @@ std::optional<RequestLog::Repeated> RequestLog::repeated_since(std::size_t posit
 std::string RequestLog::unfinished(RequestKind kind) const {
     const char* noun = kind == RequestKind::Transfer ? "transfer" : "change";
     const auto open = std::find_if(requests_.rbegin(), requests_.rend(), [&](const Request& each) {
-        return each.kind == kind && each.number != 0 && world_.answer_to(each.number) == nullptr;
+        return each.kind == kind && each.number != 0 &&
+               world_.admin_requests().answer_to(each.number) == nullptr;
     });
     if (open == requests_.rend() || open->step.empty()) return fmt::format("an earlier {}", noun);
     return fmt::format("the {} of {}", noun, open->step);
@@ -202,7 +203,8 @@ std::optional<Reason> RequestLog::why_not(const Request& request, bool depends) 
     const std::string which = request.step.empty()
                                   ? fmt::format("the last {}", what)
                                   : fmt::format("the {} of {}", what, request.step);
-    const ClientReply* answer = request.number == 0 ? nullptr : world_.answer_to(request.number);
+    const ClientReply* answer =
+        request.number == 0 ? nullptr : world_.admin_requests().answer_to(request.number);
     if (request.number != 0 && answer == nullptr) {
         if (!depends) return std::nullopt;
         return Reason{which + " has no answer yet", fmt::format("open {}", what)};

@@ -100,7 +100,8 @@ std::string Backups::judge(const Making& making, const SavedState& backup) const
 void Backups::download(const Done& done) {
     World& world = parts_.world;
     Making& making = making_.value();
-    const ClientReply* reply = making.request != 0 ? world.answer_to(making.request) : nullptr;
+    const ClientReply* reply =
+        making.request != 0 ? world.admin_requests().answer_to(making.request) : nullptr;
     if (reply != nullptr && reply->status == ReplyStatus::Ok) {
         making.progress_at = world.now();
         if (const auto error = making.download.take(reply->body)) {

@@ -133,9 +133,9 @@ void OperatorRequests::change_library_role(uint32_t leader, const Configuration&
 
 // A server is busy with a snapshot only for a while.
 std::optional<OperatorRequests::Asked> OperatorRequests::unanswered() const {
-    for (const auto& [asked, number] : world_.last_requests()) {
+    for (const auto& [asked, number] : world_.admin_requests().last()) {
         if (!world_.node(asked.second).running()) continue;
-        const ClientReply* answer = world_.answer_to(number);
+        const ClientReply* answer = world_.admin_requests().answer_to(number);
         if (answer == nullptr) return asked;
         if (asked.first == RequestKind::TakeSnapshot && answer->status == ReplyStatus::Busy)
             return asked;

@@ -35,7 +35,7 @@ class OperatorRequests {
  private:
     enum class Stage : uint8_t { Transfer, SameMembers, Demotion, Promotion, Answers };
 
-    using Asked = World::LastRequests::key_type;
+    using Asked = AdminRequests::Last::key_type;
     std::optional<Asked> unanswered() const;
     bool get_answers(uint32_t leader);
     void ask_for_status();

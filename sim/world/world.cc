@@ -14,6 +14,7 @@
 #include "sim/network/round_trip.h"
 #include "sim/observe/observe_step.h"
 #include "sim/observe/words.h"
+#include "sim/world/books/counting.h"
 #include "sim/world/command_runner.h"
 
 namespace wavetank {
@@ -27,13 +28,6 @@ uint32_t client_position(ClientId client) {
 // The approximate size of a message on the wire: its fields and its payloads.
 uint64_t wire_bytes(const Message& message) {
     return kMessageHeadBytes + payload_bytes(message);
-}
-
-template <class Dones>
-uint64_t count_done(const Dones& dones) {
-    uint64_t count = 0;
-    for (const auto& done : dones) count += done.status == decltype(done.status)::Done ? 1 : 0;
-    return count;
 }
 
 // Servers that are not members yet start without a configuration.
@@ -299,7 +293,7 @@ void World::deliver(Node& node, const EventQueue::What& input) {
         deliver_part(node, input.subject);
     } else {
         CHECK(input.kind == EventKind::AdminRequest);
-        deliver_request(node, admin_request_);
+        deliver_request(node, admin_requests_.newest());
     }
 }
 
@@ -446,7 +440,7 @@ void World::request(uint32_t client, ServerId to, const ClientRequest& request) 
 }
 
 void World::reply(uint32_t from, ClientReply reply) {
-    if (reply.client == kOperator) {
+    if (reply.client == AdminRequests::kOperator) {
         answer_operator(from, std::move(reply));
         return;
     }
@@ -478,29 +472,13 @@ void World::before_crash(const ServerFacts& facts) {
     reached_.commit = std::max(reached_.commit, facts.commit);
 }
 
-void World::count_news(const News& news, ServerId server) {
+void World::note_events(const News& news, ServerId server) {
     for (const Event& event : news.events) {
         if (std::holds_alternative<BecameLeader>(event)) {
             ++counts_.elections_won;
             pair_coverage_.on_win(server.value() - 1, now_);
         }
-        if (std::holds_alternative<SnapshotInstalled>(event)) ++counts_.snapshots_installed;
         if (std::holds_alternative<ConfigurationChanged>(event)) ++condition_version_;
-    }
-    counts_.changes_done += count_done(news.changes);
-    counts_.transfers_done += count_done(news.transfers);
-    for (const ReadDone& read : news.reads) counts_.lease_reads += read.by_lease ? 1 : 0;
-}
-
-inline void World::count_step(const Input& input, const Output& output, const Raft& raft) {
-    if (output.any) count_news(output, raft.id());
-    if (const auto* slice = std::get_if<SnapshotSlice>(&input)) {
-        const bool taken =
-            slice->last && raft.snapshot() && raft.snapshot()->index() == slice->index;
-        counts_.snapshots_taken += taken ? 1 : 0;
-    }
-    if (raft.configuration_index() > committed_.index) {
-        note_configuration(nodes_[raft.id().value() - 1]->facts());
     }
 }
 
@@ -524,7 +502,13 @@ void World::stepped(const Raft& raft, const Input& input, const Output& output, 
     const uint32_t position = raft.id().value() - 1;
     const bool leads = raft.role() == Role::Leader;
     if (leads != (is_possible_leader_[position] != 0)) note_leadership(position, leads);
-    count_step(input, output, raft);
+    if (output.any) {
+        note_events(output, raft.id());
+        count_news(counts_, output);
+    }
+    count_input(counts_, input, raft);
+    if (raft.configuration_index() > committed_.index)
+        note_configuration(nodes_[position]->facts());
     if (tracing()) trace_step(raft, input, output, part);
     if (observer_ == nullptr) return;
     Node& node = *nodes_[position];

@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +23,7 @@
 #include "sim/record/metrics.h"
 #include "sim/record/requirements.h"
 #include "sim/record/trace.h"
+#include "sim/world/books/admin_requests.h"
 #include "sim/world/conditions.h"
 #include "sim/world/held_messages.h"
 #include "sim/world/log_watch.h"
@@ -99,6 +99,7 @@ class World {
     Instant time_of_next_event() { return queue_.empty() ? Instant::never() : queue_.first().at; }
     Instant now() const { return now_; }
     const RunCounts& counts() const { return counts_; }
+    RunCounts& counts() { return counts_; }
     Requirements& requirements() { return requirements_; }
     PairCoverage& pair_coverage() { return pair_coverage_; }
     uint64_t digest() const { return digest_.value(); }
@@ -160,11 +161,7 @@ class World {
     // is described in core/env/administration.h. Returns the number of the request, or zero if the
     // server is down or paused; then nothing happens.
     uint64_t ask(uint32_t position, RequestKind kind, std::string_view body);
-    // The server's reply, or null if there is none yet.
-    const ClientReply* answer_to(uint64_t request) const;
-    // The number of the last request of each kind to each server, by its position.
-    using LastRequests = std::map<std::pair<RequestKind, uint32_t>, uint64_t>;
-    const LastRequests& last_requests() const { return last_requests_; }
+    const AdminRequests& admin_requests() const { return admin_requests_; }
     bool take_snapshot(uint32_t position);
     // Reset when the faults end.
     std::optional<HoldUps>& hold_ups() { return hold_ups_; }
@@ -199,20 +196,14 @@ class World {
     // Increasing positions. Only servers of our own core are left out, while they do not lead.
     const std::vector<uint32_t>& possible_leaders() const { return possible_leaders_; }
     void stepped(const Raft& raft, const Input& input, const Output& output, StepPart part);
-    // For servers of a library: one has handled an event, saved or loaded a snapshot, got the first
-    // error of its disk, or transferred its leadership.
+    // For servers of a library: one has handled an event, loaded a snapshot, or got the first error
+    // of its disk.
     void on_library_step(const LibraryStep& step);
     void on_library_members() { ++condition_version_; }
-    void on_library_save() { ++counts_.snapshots_taken; }
     void on_library_load(ServerId server, LogIndex index, bool starts);
     void on_library_disk_error(ServerId server, DiskError error, bool first);
-    void on_library_transfer() { ++counts_.transfers_done; }
-    // For real servers: one has shown new facts, or has carried out an admin request.
+    // For real servers: one has shown new facts.
     void on_real_status(uint32_t position, bool wins);
-    void on_real_request(RequestKind kind) {
-        if (kind == RequestKind::ChangeMembers) ++counts_.changes_done;
-        if (kind == RequestKind::Transfer) ++counts_.transfers_done;
-    }
     // Called before a write reaches its disk. Returns true if the server must crash at the end of
     // this event.
     using Fate = std::function<bool(uint32_t position, const Write& write)>;
@@ -306,8 +297,6 @@ class World {
         ClientReply reply;
     };
 
-    static constexpr ClientId kOperator{};  // for all operators; clients begin with 1
-
     void handle(const QueuedEvent& event);
     // Zero for the endpoint of a client.
     ServerId server_at(uint32_t endpoint) const {
@@ -354,10 +343,9 @@ class World {
     WAVETANK_RARE void note_lost(Network::Direction direction, const char* what);
     void trace_fault(const Node& node, FaultKind kind, const char* what);
     void count_election(ServerId server, Term term);
-    void count_news(const News& news, ServerId server);
+    void note_events(const News& news, ServerId server);
     WAVETANK_OUTLINE void note_marks(uint64_t first);
     WAVETANK_RARE void note_leadership(uint32_t position, bool leads);
-    void count_step(const Input& input, const Output& output, const Raft& raft);
     // A server has this configuration in force, and knows this commit index.
     WAVETANK_RARE void note_configuration(const ServerFacts& facts);
     WAVETANK_RARE void trace_step(const Raft& raft, const Input& input, const Output& output,
@@ -377,9 +365,7 @@ class World {
     uint32_t cluster_ = 0;  // the number of earlier clusters; the token of each message's event
     MemberHistory member_history_;
     MessageLoad library_traffic_;
-    // The replies to the operators' requests, by request number from 1 on.
-    std::vector<std::optional<ClientReply>> operator_requests_;
-    ClientRequest admin_request_;  // the one that is being handled
+    AdminRequests admin_requests_;
     Observer* observer_;
     LogIndex applied_;  // the highest index that any server has applied
     TraceSink* trace_;
@@ -403,7 +389,6 @@ class World {
     ServerId reply_sender_;
     AnswerFilter* answer_filter_ = nullptr;
     ServerWatcher* watcher_ = nullptr;
-    LastRequests last_requests_;
     Reached reached_;
     Requirements requirements_;
     PairCoverage pair_coverage_;

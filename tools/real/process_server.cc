@@ -196,7 +196,11 @@ void ProcessServer::on_reply(ClientReply reply) {
 // At once, because the step that has asked waits for a refusal.
 void ProcessServer::on_admin_reply(ClientReply reply) {
     const auto open = admin_requests_.extract(reply.request);
-    if (open && reply.status == ReplyStatus::Ok) cluster_.world().on_real_request(open.mapped());
+    if (open && reply.status == ReplyStatus::Ok) {
+        RunCounts& counts = cluster_.world().counts();
+        if (open.mapped() == RequestKind::ChangeMembers) ++counts.changes_done;
+        if (open.mapped() == RequestKind::Transfer) ++counts.transfers_done;
+    }
     reply.client = ClientId();
     node_.reply(std::move(reply));
     cluster_.as_event([] {});

@@ -202,7 +202,7 @@ void LibraryRequests::observe(const LibraryRequest& request) {
 
 void LibraryRequests::count_transfers() {
     for (std::size_t left = shared_.transfers.take_true_ones(); left > 0; --left) {
-        world_.on_library_transfer();
+        ++world_.counts().transfers_done;
     }
 }
 

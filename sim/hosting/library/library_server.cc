@@ -592,7 +592,7 @@ wt_bytes LibraryServer::save() {
     while (!state_->save_some(answer_, 1 << 20)) {
     }
     state_->thaw();
-    world_.on_library_save();
+    ++world_.counts().snapshots_taken;
     return bytes_of(answer_);
 }
 

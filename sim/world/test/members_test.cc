@@ -110,8 +110,8 @@ TEST_F(MembersTest, WhatIsCommittedIsRemembered) {
     EXPECT_EQ(world().committed_configuration().index,
               small_.raft(leader_).configuration_index());  // which may remove the leader itself
     EXPECT_GT(world().condition_version(), version);
-    ASSERT_NE(world().answer_to(1), nullptr);
-    EXPECT_EQ(world().answer_to(1)->status, ReplyStatus::Ok);
+    ASSERT_NE(world().admin_requests().answer_to(1), nullptr);
+    EXPECT_EQ(world().admin_requests().answer_to(1)->status, ReplyStatus::Ok);
     for (uint32_t i = 0; i < 5; ++i) world().crash(i);
     EXPECT_EQ(present_configuration(world()), of({1, 2, 4}));
 }

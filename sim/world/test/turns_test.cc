@@ -90,7 +90,8 @@ TEST_F(Turns, ACrashLosesTheInputsThatWait) {
 TEST_F(Turns, AnOperatorIsAnsweredAtOnce) {
     small_.put(0);
     small_.run_for(microseconds(500));
-    EXPECT_NE(small_.world.answer_to(small_.world.ask(0, RequestKind::Status, "")), nullptr);
+    EXPECT_NE(small_.world.admin_requests().answer_to(small_.world.ask(0, RequestKind::Status, "")),
+              nullptr);
     EXPECT_EQ(parts_.proposals, 1U) << "in the same turn";
 }
 

@@ -175,7 +175,7 @@ TEST_F(LibraryServerTest, LaterSyncsDoNotBlock) {
 TEST_F(LibraryServerTest, OrdersOfOperators) {
     world_->start_all();
     const auto ask = [&](RequestKind kind, const std::string& body) {
-        const ClientReply* answer = world_->answer_to(world_->ask(0, kind, body));
+        const ClientReply* answer = world_->admin_requests().answer_to(world_->ask(0, kind, body));
         return answer != nullptr && answer->status == ReplyStatus::Ok;
     };
     EXPECT_TRUE(ask(RequestKind::Transfer, encode(TransferRequest{ServerId(2)})));
