@@ -41,6 +41,10 @@ class Machine {
     // changes nothing and gets a reply that says so.
     virtual std::string apply(const Command& command) = 0;
 
+    // This command is among the next hundreds. A state machine may fetch the memory that it will
+    // need into the processor's cache, so that the commands of a batch wait for theirs together.
+    virtual void prefetch(std::string_view command) const { static_cast<void>(command); }
+
     // Answers a query without changing anything.
     virtual std::string query(std::string_view question) const = 0;
 

@@ -10,6 +10,10 @@
 
 namespace wavetank {
 
+// The commands of a smaller batch gain nothing, and those of a larger one displace each other.
+constexpr uint64_t kPrefetchedMin = 32;
+constexpr uint64_t kPrefetchedMax = 1024;
+
 Replica::Replica(Environment& environment, Setup setup, std::unique_ptr<Machine> machine)
     : environment_(environment),
       raft_(Raft::start(setup.options, std::move(setup.recovered), setup.seed, environment.now())),
@@ -192,8 +196,20 @@ inline void Replica::apply(const Entry& entry) {
     answer_due_writes(true);
 }
 
+// Between two batches, other processes have filled the processor's cache.
+void Replica::prefetch_committed() const {
+    const LogIndex last = std::min(output_.apply_upto, applied_.plus(kPrefetchedMax));
+    for (LogIndex index = applied_.next(); index <= last; index = index.next()) {
+        const Entry& entry = raft_.log().entry_at(index);
+        if (entry.kind != EntryKind::Command || entry.payload.is_absent()) continue;
+        if (const auto command = decode_session_command(entry.payload.bytes()))
+            state_.machine().prefetch(command->body);
+    }
+}
+
 void Replica::apply_committed() {
     CHECK(output_.apply_from == applied_.next());
+    if (output_.apply_upto >= applied_.plus(kPrefetchedMin)) prefetch_committed();
     while (applied_ < output_.apply_upto) {
         const LogIndex next = applied_.next();
         const Entry& entry = raft_.log().entry_at(next);

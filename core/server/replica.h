@@ -127,6 +127,7 @@ class Replica {
     std::optional<std::string> read_snapshot(const SnapshotMeta& meta);
     void apply(const Entry& entry);
     WAVETANK_OUTLINE WAVETANK_FLATTEN void apply_committed();
+    WAVETANK_OUTLINE WAVETANK_FLATTEN void prefetch_committed() const;
     void set_session_limits();
     Instant time_due() const;
     WAVETANK_OUTLINE void advance_time();

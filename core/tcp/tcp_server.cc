@@ -116,6 +116,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
 
     void open_administration(MembersGuard guard);
     void move_peers(const std::map<ServerId, Address>& addresses);
+    void send_to(ServerId server, Message&& message);
     void handle(const Input& input);
     Duration disk_silence() const;
     void show_counts();
@@ -169,6 +170,7 @@ class RealServer final : public TcpServer, public Environment, public Acceptor::
     Counts counts_;
     Acceptor acceptor_;
     std::map<ServerId, std::unique_ptr<Peer>> peers_;  // all servers except this one
+    std::vector<std::pair<ServerId, Peer*>> senders_;  // those of them that have messages
     std::map<ServerId, Instant> last_part_;            // that the replica was told of
     quick::EncodedRanges encoded_;
     std::atomic<bool> isolated_ = false;
@@ -583,7 +585,7 @@ void RealServer::claim_leadership(Instant now) {
     for (const auto& [server, peer] : peers_) {
         const bool is_connected = peer->reached() || acceptor_.connection_of(server) != nullptr;
         if (is_connected && !raft.configuration().contains(server)) {
-            peer->send(greetings_.with(our_claim()));
+            send_to(server, greetings_.with(our_claim()));
         }
     }
 }
@@ -648,9 +650,15 @@ bool RealServer::may_end() const {
 // --- Environment ---
 
 void RealServer::send(Send& send) {
-    if (isolated_) return;
-    const auto peer = peers_.find(send.to);
-    if (peer != peers_.end()) peer->second->send(std::move(send.message));
+    if (!isolated_) send_to(send.to, std::move(send.message));
+}
+
+void RealServer::send_to(ServerId server, Message&& message) {
+    const auto found = peers_.find(server);
+    if (found == peers_.end()) return;
+    Peer& peer = *found->second;
+    if (!peer.has_messages()) senders_.emplace_back(server, &peer);
+    peer.send(std::move(message));
 }
 
 void RealServer::stepped(const Raft& raft, const Input&, const Output& output) {
@@ -678,9 +686,9 @@ void RealServer::look_at_session_limits() {
 // writes. Replies are last, because their outcome is already decided. Writes that the loop commits
 // itself stay in `writes_`.
 void RealServer::flush() {
-    for (const auto& [server, peer] : peers_) {
-        if (peer->has_messages()) peer->flush(acceptor_.connection_of(server), &encoded_);
-    }
+    for (const auto& [server, peer] : senders_)
+        peer->flush(acceptor_.connection_of(server), &encoded_);
+    std::erase_if(senders_, [](const auto& sender) { return !sender.second->has_messages(); });
     for (quick::EncodedRange& each : encoded_) each.entries = {};  // or they would stay in memory
     if (!writes_.empty()) {
         last_write_ = writes_.back().id;

@@ -36,6 +36,9 @@ class KeyCache {
         }
         return nullptr;
     }
+    void prefetch(uint64_t hash) const {
+        if (!slots_.empty()) __builtin_prefetch(&slots_[place_of(hash)]);
+    }
     // Requires that `find` does not know it. `pairs`: the size of the map.
     void remember(uint64_t hash, Pair* pair, std::size_t pairs) {
         const std::size_t wanted = std::min(std::bit_ceil(pairs) * kSlotsPerPair, kSlotsMax);

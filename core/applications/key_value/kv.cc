@@ -192,6 +192,10 @@ WAVETANK_FLATTEN std::string KvMachine::apply(const Command& command) {
     return {};
 }
 
+WAVETANK_FLATTEN void KvMachine::prefetch(std::string_view command) const {
+    if (const auto view = view_of(command)) cache_.prefetch(hash_bytes(view->key));
+}
+
 std::string KvMachine::query(std::string_view question) const {
     const auto view = view_of(question);
     if (!view || view->function != KvFunction::Get) return std::string(kNoKeyValueCommand);

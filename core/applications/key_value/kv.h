@@ -59,6 +59,7 @@ std::optional<KvResult> decode_kv_result(std::string_view bytes);
 class KvMachine final : public Machine {
  public:
     std::string apply(const Command& command) override;
+    void prefetch(std::string_view command) const override;
     std::string query(std::string_view question) const override;
     void freeze() override;
     bool save_some(std::string& out, std::size_t bytes_max) override;
