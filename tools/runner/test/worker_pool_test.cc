@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <google/protobuf/wrappers.pb.h>
 #include <gtest/gtest.h>
+#include <sched.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -13,6 +14,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <ctime>
 #include <map>
 #include <new>
 #include <stdexcept>
@@ -65,6 +67,32 @@ Finding end_of(const PoolOptions& options, const std::function<void(RunProgress&
     return finding_of(std::get<ProcessEnd>(run_in_one_worker(options, {.run = run}).result));
 }
 constexpr PoolOptions kImpatient{.timeout = milliseconds(100), .stuck_min = milliseconds(200)};
+
+// Eleven other processes take the only processor, so the run needs far longer than its timeout.
+TEST(WorkerPool, ABusyMachineMakesNoTimeout) {
+    const auto run = [](const RunTask&, const LiveReport& report) {
+        cpu_set_t one;
+        CPU_ZERO(&one);
+        CPU_SET(static_cast<unsigned>(::sched_getcpu()), &one);
+        CHECK(::sched_setaffinity(0, sizeof one, &one) == 0);
+        const auto compute = [&] {
+            for (const std::clock_t began = std::clock();
+                 std::clock() - began < CLOCKS_PER_SEC / 5;)
+                ++report.progress->events;
+        };
+        for (int i = 0; i < 11; ++i) {
+            if (::fork() != 0) continue;
+            compute();
+            ::_exit(0);
+        }
+        compute();
+        while (::wait(nullptr) > 0) continue;
+        return std::string(report.progress->stop ? "stopped" : "whole");
+    };
+    const TaskResult ended = run_in_one_worker({.timeout = milliseconds(1500)}, {.run = run});
+    ASSERT_TRUE(std::holds_alternative<std::string>(ended.result));
+    EXPECT_EQ(std::get<std::string>(ended.result), "whole");
+}
 
 struct PoolRun {
     int signal = 0;

@@ -59,6 +59,13 @@ ProcessActivity activity_of(pid_t process) {
     return activity;
 }
 
+Duration time_without_processor(pid_t process) {
+    int64_t ran = 0;
+    int64_t waited = 0;
+    std::ifstream("/proc/" + std::to_string(process) + "/schedstat") >> ran >> waited;
+    return nanoseconds(waited);
+}
+
 void EventWatch::stayed(const ProcessActivity& now, Duration gap) {
     if (cpu_) {
         const Duration used = std::max(now.cpu - *cpu_, Duration());

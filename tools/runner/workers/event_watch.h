@@ -20,6 +20,10 @@ struct ProcessActivity {
 // From /proc. Without that, the process seems to sleep, so all real time counts.
 ProcessActivity activity_of(pid_t process);
 
+// How long the first thread of this process has been ready to run, and has waited for a processor.
+// Zero without /proc.
+Duration time_without_processor(pid_t process);
+
 class EventWatch {
  public:
     // The worker has finished another event.

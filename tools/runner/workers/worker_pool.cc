@@ -76,6 +76,7 @@ struct Worker {
     std::optional<CapturedOutput> last_output;  // since kLastEventMark
     Clock::time_point looked;                   // the last look at its progress
     uint64_t events = 0;                        // what was seen then
+    std::optional<Duration> waited;             // for a processor, until then
     EventWatch watch;
     uint64_t runs = 0;  // that it has finished
     bool used_up = false;
@@ -94,10 +95,20 @@ bool was_killed_from_outside(int status) {
     return signal == SIGKILL || signal == SIGXCPU || signal == SIGHUP;
 }
 
+// The time in which other programs have the processors is taken off the run. The worker of an
+// executable shares its processor with the servers, so it waits for them.
+void take_off_waits(Worker& worker) {
+    if (worker.process.progress->has_no_server_code) return;
+    const Duration waited = time_without_processor(worker.process.process);
+    const Duration more = waited - std::exchange(worker.waited, waited).value_or(waited);
+    worker.started = std::min(worker.started + std::chrono::nanoseconds(more.nanos), worker.looked);
+}
+
 void look_at(Worker& worker) {
     const Duration gap = since(worker.looked);
     if (gap < kLookGap) return;
     worker.looked = Clock::now();
+    take_off_waits(worker);
     const RunProgress& progress = *worker.process.progress;
     const uint64_t before = std::exchange(worker.events, progress.events);
     if (progress.stage == RunStage::Events && worker.events == before) {
@@ -210,6 +221,7 @@ void Pool::assign(Worker& worker, const RunTask& task) {
     worker.last_output.reset();
     worker.notes.clear();
     worker.looked = worker.started;
+    worker.waited.reset();
     worker.watch.advanced();
     std::construct_at(worker.process.progress)->stops.may_skip_fork =
         may_skip_forks_ && worker.runs > 0;
