@@ -339,6 +339,7 @@ SmallestScenario shrink(Runner& runner, const Selected& scenario, uint64_t seed,
     RegressionTest test = best_test(trials, candidates, finding);
     if (!time_is_over()) try_message_faults(trials, trial, smallest, finding, &test);
     smallest = test.scenario;
+    test.sample.is_interrupted = trials.signal() != 0;
     const auto sample = test.sample.plain.runs > 0 ? std::optional(test.sample) : std::nullopt;
     Setup small = trials.engine().parse(smallest.text, "shrunk").value();
     const RunRecord again = trials.record_of(with_numbered_steps(small), smallest.seed, true);

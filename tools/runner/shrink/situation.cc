@@ -16,6 +16,8 @@ constexpr uint64_t kFailuresToMeasure = 8;
 constexpr uint64_t kFirstSeeds = 50;
 constexpr uint64_t kSampleMin = 20;
 constexpr uint64_t kSampleMax = 20'000;
+constexpr uint64_t kSampleOfInterruptedMax = 100;
+constexpr uint64_t kTimesTriedMax = 4;
 constexpr uint64_t kSeedsOfControl = 60;
 
 // To two digits: 1834 -> 1900.
@@ -153,7 +155,9 @@ std::optional<uint64_t> Sample::seeds_needed() const {
 }
 
 SampleSetup Sample::setup() const {
-    const uint64_t seeds = std::min(seeds_needed().value_or(plain.runs), kSampleMax);
+    const uint64_t most = is_interrupted ? std::min(plain.runs, kSampleOfInterruptedMax)
+                                         : std::min(plain.runs * kTimesTriedMax, kSampleMax);
+    const uint64_t seeds = std::min(seeds_needed().value_or(plain.runs), most);
     const uint64_t enough = seeds * situations_after_fix / plain.runs / 4;
     return {static_cast<uint32_t>(seeds), static_cast<uint32_t>(std::max<uint64_t>(1, enough))};
 }

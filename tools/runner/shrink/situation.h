@@ -26,6 +26,7 @@ struct Sample {
     };
     Counts plain;
     Duration time;  // of the plain runs together
+    bool is_interrupted = false;
     Counts varied;  // with longer latencies, or longer timeouts
     // The plain runs in which all assumptions have held; nothing if there are no assumptions.
     std::optional<uint64_t> situations;
@@ -40,7 +41,8 @@ struct Sample {
     // So many seeds have about 16 failures, with either timing. Nothing if it has seen none,
     // or if only the bug leads to the situation.
     std::optional<uint64_t> seeds_needed() const;
-    // For the file; without seeds_needed, it has the seeds that were tried. Requires a plain run.
+    // For the file; without seeds_needed, it has the seeds that were tried. It has at most four
+    // times as many, and at most 100 if the user did not wait for them. Requires a plain run.
     // A quarter of the expected situations is enough, and still has 4 failures.
     SampleSetup setup() const;
     // "Fails with 22 of 100 seeds, and with 17 of 100 under varied timing"
