@@ -11,6 +11,7 @@ TITLES = {
     "costs": "Memory, and the cost of recording",
     "prediction": "Errors of the prediction",
     "simulator": "Speed of the simulator",
+    "start": "Time to build and test",
     "release": "Speed of the search",
     "published": "Published bugs of packaged servers",
     "upstream": "Bugs of other Rafts caught",

@@ -14,7 +14,7 @@ import sys
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
-from . import depth, noise, published, release, results, searches, sections
+from . import depth, noise, published, release, results, searches, sections, start
 from .sections import Section
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -220,6 +220,14 @@ def published_bugs(run: Run) -> Section:
     return sections.section([*blocks, origin("published", run)], complete)
 
 
+def first_start(run: Run) -> Section:
+    try:
+        blocks = start.measure(*last_version(), run.folder, run.quick)
+    except subprocess.CalledProcessError as error:
+        raise Failed(str(error)) from error
+    return sections.section([*blocks, origin("start", run)], True)
+
+
 def last_release(run: Run) -> Section:
     try:
         measured = release.measure(*last_version(), run.folder, run.quick, run.rounds)
@@ -240,6 +248,7 @@ PARTS = {
     "costs": Part(costs, ["cluster_load"]),
     "prediction": Part(prediction),
     "simulator": Part(simulator, ["raft_fixture_bench"], ["bench/compare/packages"]),
+    "start": Part(first_start, packages=["tools/packages_for_tests"]),
     "release": Part(last_release,
                     packages=["tools/packages_for_tests", "scenarios/systems/packages"]),
     "published": Part(published_bugs, packages=["scenarios/systems/packages"]),

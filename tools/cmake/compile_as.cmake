@@ -3,6 +3,7 @@
 #
 #   hot     works at every event or request
 #   normal
+#   warm    is called often, but has under a fiftieth of a profile
 #   cold    nobody notices its speed
 #   test    a test; the code under test is optimized, the test itself is not
 #
@@ -29,7 +30,7 @@ function(wavetank_use_test_compiler target)
         set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER
             ${ARGN} env CCACHE_COMPILER=${test_compiler} ${CMAKE_CXX_COMPILER_LAUNCHER})
         target_compile_options(${target} PRIVATE
-            ${WAVETANK_USE_GCC_LIBRARY} -Qunused-arguments -gdwarf-4 -g1 -fpch-instantiate-templates
+            ${WAVETANK_USE_GCC_LIBRARY} -Qunused-arguments -fdebug-default-version=4 -fpch-instantiate-templates
             "SHELL:-Xclang -fno-pch-timestamp")
     endif()
 endfunction()
@@ -47,7 +48,11 @@ set(WAVETANK_OPTIMIZE_normal "")
 # Sanitized code is slow to optimize, so the preset clang-asan optimizes only the hot layers.
 set(WAVETANK_OPTIMIZE_hot "${WAVETANK_OPTIMIZE_HOT_SANITIZED}")
 set(WAVETANK_OPTIMIZE_cold "$<$<CONFIG:Release>:${WAVETANK_OPTIMIZE_COLD}>")
+set(WAVETANK_OPTIMIZE_warm "")
 set(WAVETANK_OPTIMIZE_test -O0)
+if(NOT WAVETANK_SANITIZE AND NOT WAVETANK_PROFILE)
+    set(WAVETANK_OPTIMIZE_warm "$<$<CONFIG:Release>:-O1;$<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>>")
+endif()
 if(NOT WAVETANK_SANITIZE)
     set(WAVETANK_OPTIMIZE_hot "$<$<CONFIG:Release>:${WAVETANK_OPTIMIZE_HOT}>")
 endif()
@@ -55,6 +60,7 @@ endif()
 if(WAVETANK_PRECOMPILE)
     # g++ takes the limits of inlining from the precompiled header, so hot code has its own.
     wavetank_precompiled(hot "${WAVETANK_OPTIMIZE_hot}")
+    wavetank_precompiled(warm "${WAVETANK_OPTIMIZE_warm}")
     foreach(kind normal cold)
         wavetank_precompiled(${kind} "${WAVETANK_OPTIMIZE_${kind}}")
         wavetank_precompiled(${kind}_asio "${WAVETANK_OPTIMIZE_${kind}}" ${asio_header})

@@ -10,8 +10,12 @@
 set(WAVETANK_COLD_LAYERS "^(core/(config|discovery|process|service)|reports|scenarios/(generate|language)|sim/(explain|setup)|tools/(cluster|real|relay|runner|throughput$|wavetank))")
 # Layers whose files include Asio.
 set(WAVETANK_ASIO_LAYERS "^(core/(http|tcp)|tools/(applications/(files/chunks|job_queue/beanstalk)|real|relay|throughput/load))")
-# Layers that work at every event or request.
-set(WAVETANK_HOT_LAYERS "^(core/(base|client|raft|server|wire|applications/key_value)|sim/(check(/(shadow|safety|conformance|clients|library|liveness))?|disk|hosting/(library|linux|threads)|network|run|storage|timeline|workload|world))$")
+# Layers that work at every event or request. Choose these and the warm ones by `perf record` of the
+# swarm, the library and bench/budget, and check the effect with tools/budget.
+set(WAVETANK_HOT_LAYERS "^(core/(base|client|raft|server|wire|applications/key_value)|sim/(check(/(shadow|safety|conformance|clients|library))?|hosting/library|network|storage|workload|world))$")
+set(WAVETANK_WARM_LAYERS "^(core/(application|backup|env|text)|sim/(check/liveness|fault|figures|hosting(/(exec|loader))?|observe|replay|timeline))$")
+# The first verdict of tools/quickstart needs none of these (tools/wavetank/first).
+set(WAVETANK_LATER_LAYERS "^(reports/export|sim/(histories|hosting))")
 # The oracles call each other many times at each event. The compiler can inline these calls only if
 # it sees them together, so the files of these layers are compiled with those of sim/check.
 set(WAVETANK_ORACLE_LAYERS sim/check/shadow sim/check/safety sim/check/conformance)
@@ -23,9 +27,14 @@ function(wavetank_layer)
     set(target wavetank_${id})
 
     set(dep_targets)
+    set(later_targets)
     foreach(dep ${ARG_DEPS})
         string(REPLACE "/" "_" dep_id ${dep})
-        list(APPEND dep_targets wavetank_${dep_id})
+        if(dep MATCHES ${WAVETANK_LATER_LAYERS} AND NOT ARG_NAME MATCHES ${WAVETANK_LATER_LAYERS})
+            list(APPEND later_targets wavetank_${dep_id})
+        else()
+            list(APPEND dep_targets wavetank_${dep_id})
+        endif()
     endforeach()
 
     if(WAVETANK_UNITY AND ARG_NAME IN_LIST WAVETANK_ORACLE_LAYERS)
@@ -54,9 +63,19 @@ function(wavetank_layer)
         target_link_libraries(${target} INTERFACE wavetank_options ${dep_targets} ${ARG_LIBS})
     endif()
 
+    # Only programs link these, so no library waits for them, and wavetank_first leaves them out.
+    set_property(TARGET ${target} PROPERTY WAVETANK_LATER_TARGETS ${later_targets})
+    set(is_library "$<STREQUAL:$<TARGET_PROPERTY:TYPE>,STATIC_LIBRARY>")
+    set(is_first "$<STREQUAL:$<TARGET_PROPERTY:NAME>,wavetank_first>")
+    foreach(later ${later_targets})
+        target_link_libraries(${target} INTERFACE "$<$<NOT:$<OR:${is_library},${is_first}>>:${later}>")
+    endforeach()
+
     set(kind normal)
     if(ARG_NAME MATCHES ${WAVETANK_COLD_LAYERS})
         set(kind cold)
+    elseif(ARG_NAME MATCHES ${WAVETANK_WARM_LAYERS})
+        set(kind warm)
     elseif(ARG_NAME MATCHES ${WAVETANK_HOT_LAYERS})
         set(kind hot)
     endif()

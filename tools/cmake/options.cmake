@@ -10,8 +10,9 @@ if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release)
 endif()
 # Vectorized copies of small structs are slower than plain ones. Assertions (CHECK) are on in every
-# build.
-set(WAVETANK_OPTIMIZE "-O2 -fno-tree-vectorize -g1" CACHE STRING "Flags of the Release build type")
+# build. Even the line tables of -g1 cost a fifth of the compile time; profiles and stack traces have the
+# names of functions without them.
+set(WAVETANK_OPTIMIZE "-O2 -fno-tree-vectorize" CACHE STRING "Flags of the Release build type")
 set(CMAKE_CXX_FLAGS_RELEASE "${WAVETANK_OPTIMIZE}")
 # For code whose speed nobody notices: half the compile time. With it, g++ gives false warnings
 # about optional members.

@@ -14,16 +14,7 @@ target_link_libraries(wavetank PRIVATE wavetank_tools_wavetank)
 add_executable(wavetank_simulator simulator_main.cc)
 target_link_libraries(wavetank_simulator PRIVATE wavetank_tools_wavetank_simulate)
 if(wavetank_IS_TOP_LEVEL)
-    # It takes single files of their layer, so that the layers of other commands need not be built.
-    add_executable(wavetank_first first_main.cc simulate/executable_options.cc
-                   simulate/kept_failures.cc simulate/progress_line.cc
-                   simulate/report_files.cc simulate/run_command.cc simulate/run_request.cc
-                   simulate/run_session.cc simulate/runner_options.cc simulate/selection_options.cc)
-    target_link_libraries(wavetank_first PRIVATE wavetank_tools_runner wavetank_tools_wavetank_base)
-    wavetank_compile_as(wavetank_first cold)
-    set_target_properties(wavetank_first PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0
-                          RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
-    add_test(NAME first_verdict COMMAND wavetank_first run ${PROJECT_SOURCE_DIR}/scenarios/library/elections --seed 1)
+    add_subdirectory(first)
     add_test(NAME quick_start_screen COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/three_uses_test.sh $<TARGET_FILE:wavetank>
              $<TARGET_FILE:student> $<TARGET_FILE:student_with_bug> WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
 endif()
@@ -105,7 +96,7 @@ if(wavetank_IS_TOP_LEVEL)
         add_test(NAME verdict_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/verdict_test.sh ${part}
                  $<TARGET_FILE:wavetank>)
     endforeach()
-    foreach(part baselines stored_tables forgotten_rows other_servers simulated limits limits_of_files left_out real)
+    foreach(part baselines stored_tables forgotten_rows other_servers by_servers simulated limits limits_of_files left_out real)
         add_test(NAME measure_${part} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/test/measure_test.sh ${part}
                  $<TARGET_FILE:wavetank> $<TARGET_FILE:student> $<TARGET_FILE:student_with_bug>)
         set_tests_properties(measure_${part} PROPERTIES TIMEOUT 300)

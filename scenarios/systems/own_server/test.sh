@@ -20,7 +20,7 @@ build() {
 }
 tar -C "$top" --exclude=./build --exclude=./out --exclude=./.git -c . | tar -C source -x
 cmake -S source -B build -G Ninja -DCMAKE_POSITION_INDEPENDENT_CODE=ON \
-    -DWAVETANK_OPTIMIZE="-O2 -fno-tree-vectorize -g1 -fno-semantic-interposition" >out 2>err || fail "cmake"
+    -DWAVETANK_OPTIMIZE="-O2 -fno-tree-vectorize -fno-semantic-interposition" >out 2>err || fail "cmake"
 build unchanged
 ends 0 run --swarm --system ./unchanged.so --seeds 1..10 --jobs 1 --check-determinism
 ends 0 run --swarm --system ./unchanged.so --seeds "1..$2" --jobs 1
