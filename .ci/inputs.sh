@@ -13,7 +13,7 @@ declare -A groups=(
         !scenarios/bugs !scenarios/systems !reports/page/web $no_prose $no_tests"
     [kits]="scenarios/systems/kits scenarios/systems/template scenarios/systems/executables $no_prose $no_tests" # the program embeds them
     [systems]="scenarios/systems tools/wavetank/test/expect.sh $no_prose"
-    [parsers]="core reports/stored scenarios/language scenarios/systems/kits sim/histories tools/applications
+    [parsers]="core reports/results reports/stored scenarios/language scenarios/systems/kits sim/histories tools/applications
         tools/cluster tools/relay tools/throughput */fuzz/* !core/raft !core/fiber !*_test.* !tools/*/test
         !scenarios/systems/*/test $no_prose"
     [examples]=docs/scenarios.md # a test runs them

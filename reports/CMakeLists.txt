@@ -1,6 +1,7 @@
 add_subdirectory(export)
 add_subdirectory(measure)
 add_subdirectory(page)
+add_subdirectory(results)
 add_subdirectory(throughput)
 
 wavetank_layer(NAME reports

@@ -53,7 +53,7 @@ def query(file: pathlib.Path, statement: str) -> list[Any]:
 
 
 def samples(file: pathlib.Path) -> list[sqlite3.Row]:
-    """tools/throughput/result_file.h describes the file."""
+    """reports/results/result_file.h describes the file."""
     return query(file, """SELECT *, acknowledged * 1e9 / elapsed_ns AS per_second,
         1.0 * (server_cpu_ns + ifnull(kernel_cpu_ns, 0)) / acknowledged AS cpu_ns,
         acknowledged + failed < messages AS cut_short FROM sample ORDER BY place""")

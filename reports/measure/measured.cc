@@ -155,7 +155,7 @@ std::vector<std::string> remarks_of(const Measured& measured, const MeasuredCell
     }
     if (is_behind_rate(cell)) {
         remarks.emplace_back("too slow for this rate: latencies grew until the end");
-    } else if (is_too_short(cell) &&
+    } else if (cell.load.messages == 0 && is_too_short(cell) &&  // a burst is meant to be short
                std::ranges::count(measured.figures, "throughput", &FigureChoice::figure) > 0) {
         remarks.emplace_back(
             "the measured time is less than 20 latencies, so the throughput is rough; set a longer "

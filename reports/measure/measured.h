@@ -12,6 +12,7 @@
 #include "reports/measure/estimate.h"
 #include "reports/session.h"
 #include "reports/throughput/change.h"
+#include "reports/throughput/throughput_comparison.h"
 #include "sim/figures/figures.h"
 
 namespace wavetank {
@@ -19,6 +20,8 @@ namespace wavetank {
 struct MeasuredCell {
     std::vector<std::string> coordinates;  // one for each dimension; empty if it has no such one
     std::string file;
+    // What `bench` calls this cluster and its clients. The title is the scenario's.
+    ThroughputCell load;
     StepFigures of_steps;
     std::vector<std::string> limits;  // parse_figure_limit accepts them
     std::vector<KnownFailure> known;
@@ -63,6 +66,8 @@ struct Measured {
     KnownFailures known = {};
     std::string build = {};  // of Wavetank, and of what else was measured
     Comparison comparison = {};
+    bool by_servers = false;  // show the rows of measured_rows.h instead of the figures
+    std::optional<NamedThroughput> real = {};  // results of `bench`, for these rows
 
     FigureFacts facts_of(const std::string& figure) const { return figure_facts(figure, of_steps); }
 };

@@ -171,7 +171,8 @@ Comparison changes_since(const StoredTable& baseline, const std::string& source,
                        "{}: {}; {}", source, baseline.title,
                        baseline.build.empty() ? "it does not name its build" : baseline.build),
                    .loss_max = loss_max,
-                   .changes = {}};
+                   .changes = {},
+                   .has_any_distribution = true};
     std::set<const Cell*> compared;
     for (std::size_t i = 0; i < now.cells.size(); ++i) {
         const Cell& cell = now.cells[i];

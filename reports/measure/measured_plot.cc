@@ -8,7 +8,9 @@
 #include <set>
 
 #include "core/base/text.h"
+#include "reports/measure/measured_rows.h"
 #include "reports/throughput/gnuplot.h"
+#include "reports/throughput/throughput_plot.h"
 #include "reports/throughput/throughput_table.h"
 
 namespace wavetank {
@@ -85,6 +87,7 @@ class Plot {
     void add_cumulative(const std::vector<std::string>& figures);
     void add_curves(const std::vector<FigureChoice>& choices);
     Result<std::string> script(const std::string& file) const;
+    std::string note() const;
 
  private:
     const Axis& x_axis() const {
@@ -94,7 +97,6 @@ class Plot {
     }
     void add_distributions(const std::string& figure, const Axis* facet, Section* section);
     Panel curve(const FigureChoice& choice);
-    std::string note() const;
 
     const Measured& measured_;
     const std::vector<Axis> axes_;
@@ -237,6 +239,11 @@ Result<std::string> Plot::script(const std::string& file) const {
 Result<std::string> measured_plot(const Measured& measured, PlotKind kind,
                                   const std::string& file) {
     measure_plot::Plot plot(measured);
+    if (measured.by_servers) {
+        const std::string note = fmt::format("{} The bars: all seeds or repeats. {}", plot.note(),
+                                             fmt::join(notes_on_rows(measured), " "));
+        return plot_by_servers(rows_of(measured), note, file);
+    }
     if (kind == PlotKind::Curve && !plot.has_axis()) {
         return Error{"a curve needs a setting with several values; give --vary"};
     }

@@ -9,7 +9,9 @@
 #include "core/base/text.h"
 #include "core/text/quoting.h"
 #include "reports/ci/overview.h"
+#include "reports/measure/measured_rows.h"
 #include "reports/result.h"
+#include "reports/throughput/throughput_grid.h"
 #include "reports/throughput/throughput_page.h"
 #include "reports/throughput/throughput_table.h"
 
@@ -129,6 +131,7 @@ std::vector<Table> tables_of(const Measured& measured) {
     std::vector<std::string> of_one;
     Table medians{.title = "", .keys = key_columns(measured), .groups = {}};
     for (const auto& [figure, statistic] : measured.figures) {
+        if (measured.by_servers) break;
         if (statistic) {
             const std::string name =
                 with_unit(measured, figure + "." + to_string(*statistic), figure);
@@ -175,6 +178,7 @@ ThroughputGrid grid_of(std::string title, const Columns& columns) {
 // A table that is wider than `width` becomes several grids, each with all keys.
 std::vector<ThroughputGrid> grids_of(const Measured& measured, std::size_t width) {
     std::vector<ThroughputGrid> grids;
+    if (measured.by_servers) grids = grids_by_servers(rows_of(measured));
     for (Table& table : tables_of(measured)) {
         Columns columns = table.keys;
         for (const Columns& group : table.groups) {
@@ -222,7 +226,11 @@ std::vector<std::string> explanations(const Measured& measured) {
     const auto is_pooled = [&](const FigureChoice& choice) {
         return measured.facts_of(choice.figure).kind == FigureKind::OfOperation;
     };
-    if (!std::ranges::all_of(measured.figures, is_pooled)) lines.emplace_back(kAboutUncertainty);
+    if (measured.by_servers) {
+        lines.append_range(notes_on_rows(measured));
+    } else if (!std::ranges::all_of(measured.figures, is_pooled)) {
+        lines.emplace_back(kAboutUncertainty);
+    }
     if (std::ranges::any_of(measured.figures, is_pooled)) lines.emplace_back(kAboutLatencies);
     lines.push_back("Build: " + measured.build);
     if (!measured.comparison.baseline.empty())

@@ -44,7 +44,26 @@ Change::Interval interval_of(Average before, Average after, double ratio, double
     return {ratio * std::exp(-radius - before.slack), ratio * std::exp(radius + after.slack)};
 }
 
-void judge(Change* change, double loss_max, double alarm_risk) {
+// True if the values of both sides would differ so much with at most the probability `risk`, if
+// they were dealt to the sides at random. `before` is multiplied by `factor` for that. The
+// permutation test needs only the variance of all values, if it takes the normal distribution for
+// that of the difference. Its tails are at most about three times as heavy (Eaton's inequality).
+bool differs_in_permutations(Average before, double factor, const Average& after, double risk) {
+    constexpr double kHeavierTails = 3;
+    before.value *= factor;
+    before.error *= factor;
+    const double all = before.count + after.count;
+    const double between =
+        std::pow(after.value - before.value, 2) * before.count * after.count / all;
+    const auto within = [](const Average& side) {
+        return side.error * side.error * side.count * (side.count - 1);
+    };
+    const double variance = (between + within(before) + within(after)) / (all - 1);
+    return std::erfc(std::sqrt(between / variance / 2)) / 2 * kHeavierTails <= risk;
+}
+
+void judge(Change* change, const Comparison& comparison, double alarm_risk) {
+    const double loss_max = comparison.loss_max.value_or(0);
     if (!change->before || !change->after) return;
     const Average &before = *change->before, &after = *change->after;
     const double ratio = before.value == after.value ? 1
@@ -57,7 +76,12 @@ void judge(Change* change, double loss_max, double alarm_risk) {
     const double most = change->better == Change::Better::Higher ? HUGE_VAL : 1 + loss_max;
     if (change->better == Change::Better::Neither) alarm_risk /= 2;
     const Change::Interval wide = interval_of(before, after, ratio, alarm_risk);
-    if (wide.high < least || wide.low > most) change->state = State::Broken;
+    if (wide.high < least || wide.low > most) {
+        const double limit = wide.high < least ? least : most;
+        if (!comparison.has_any_distribution ||
+            differs_in_permutations(before, limit, after, alarm_risk))
+            change->state = State::Broken;
+    }
     if (!change->doubt.empty()) return;
     const Change::Interval usual = interval_of(before, after, ratio, kRiskOfEachEnd);
     change->interval = usual;
@@ -111,8 +135,7 @@ double errors_in_interval(double count) {
 
 void judge_changes(Comparison* comparison) {
     const double risk = kAlarmRisk / std::max(1.0, static_cast<double>(comparison->changes.size()));
-    for (Change& change : comparison->changes)
-        losses::judge(&change, comparison->loss_max.value_or(0), risk);
+    for (Change& change : comparison->changes) losses::judge(&change, *comparison, risk);
 }
 
 ThroughputGrid change_grid(const Comparison& comparison) {

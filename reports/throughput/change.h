@@ -54,6 +54,9 @@ struct Comparison {
     std::string baseline;            // says what it is; empty: nothing is compared
     std::optional<double> loss_max;  // from 0 to 1
     std::vector<Change> changes;
+    // The values may have several modes or rare extremes, as those of seeds do. Then a few of them
+    // can look uniform by chance, so a cell fails only if a permutation test agrees.
+    bool has_any_distribution = false;
 };
 void judge_changes(Comparison* comparison);
 

@@ -319,10 +319,12 @@ std::vector<std::string> systems_of(const ThroughputSession& session) {
     return systems;
 }
 
-std::vector<std::string> tables_of(const ThroughputSession& session) {
-    std::vector<std::string> tables;
-    for (const ThroughputSample& sample : session.samples) add_once(tables, sample.cell.table);
-    return tables;
+std::vector<std::string> tables_of(const std::vector<ThroughputRow>& rows) {
+    std::vector<std::string> titles;
+    for (const ThroughputRow& row : rows) {
+        if (!std::ranges::contains(titles, row.cell.table)) titles.push_back(row.cell.table);
+    }
+    return titles;
 }
 
 }  // namespace wavetank

@@ -142,7 +142,7 @@ std::vector<std::string> warnings_of(const ThroughputSession& session);
 
 // The systems in the order of their first samples.
 std::vector<std::string> systems_of(const ThroughputSession& session);
-// The titles of the tables in the order of their first samples.
-std::vector<std::string> tables_of(const ThroughputSession& session);
+// The titles of the tables in the order of their first rows.
+std::vector<std::string> tables_of(const std::vector<ThroughputRow>& rows);
 
 }  // namespace wavetank

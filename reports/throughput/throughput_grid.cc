@@ -299,10 +299,10 @@ struct Sizes {
     }
 };
 
-ThroughputGrid grid_by_servers(const ThroughputSession& session, const std::string& table) {
+ThroughputGrid grid_by_servers(const std::vector<Row>& rows, const std::string& table) {
     std::vector<Sizes> lines;
     std::set<uint32_t> sizes;
-    for (const Row& row : rows_of(session)) {
+    for (const Row& row : rows) {
         if (row.cell.table != table) continue;
         ThroughputCell load = row.cell;
         sizes.insert(std::exchange(load.servers, 0));
@@ -315,7 +315,8 @@ ThroughputGrid grid_by_servers(const ThroughputSession& session, const std::stri
     std::ranges::stable_sort(lines, {}, [](const Sizes& line) { return line.cell.concurrency; });
     std::vector<Column<Sizes>> columns;
     const std::string common = split_dimensions(lines, &columns);
-    if (systems_of(session).size() > 1) columns.push_back({"system", &Sizes::system});
+    if (std::ranges::count(rows, rows[0].system, &Row::system) < std::ssize(rows))
+        columns.push_back({"system", &Sizes::system});
     for (const uint32_t size : sizes) {
         columns.push_back({kDimensions[0].caption(size),
                            [size](const Sizes& line) { return line.figure_at(size); }});
@@ -330,16 +331,16 @@ ThroughputGrid grid_by_servers(const ThroughputSession& session, const std::stri
 
 }  // namespace
 
-std::vector<ThroughputGrid> grids_by_servers(const ThroughputSession& session) {
+std::vector<ThroughputGrid> grids_by_servers(const std::vector<ThroughputRow>& rows) {
     std::vector<ThroughputGrid> grids;
-    for (const std::string& table : tables_of(session))
-        grids.push_back(grid_by_servers(session, table));
+    for (const std::string& table : tables_of(rows)) grids.push_back(grid_by_servers(rows, table));
     return grids;
 }
 
 std::vector<ThroughputGrid> grids_of(const ThroughputSession& session, bool with_ratios) {
     std::vector<ThroughputGrid> grids;
-    for (const std::string& table : tables_of(session)) grids.push_back(table_grid(session, table));
+    for (const std::string& table : tables_of(rows_of(session)))
+        grids.push_back(table_grid(session, table));
     if (ThroughputGrid predicted = prediction_grid(session); !predicted.lines.empty()) {
         grids.push_back(std::move(predicted));
         return grids;

@@ -14,6 +14,6 @@ namespace wavetank {
 std::vector<ThroughputGrid> grids_of(const ThroughputSession& session, bool with_ratios = true);
 // One grid per table, with a line for each load and a column for each size of cluster. It has
 // messages/s, or with a rate p99.
-std::vector<ThroughputGrid> grids_by_servers(const ThroughputSession& session);
+std::vector<ThroughputGrid> grids_by_servers(const std::vector<ThroughputRow>& rows);
 
 }  // namespace wavetank

@@ -198,12 +198,14 @@ Panel panel_over(const Setting* x, std::vector<ThroughputRow> rows, bool is_p99)
 }
 
 // A section for each table. Without `x`, it shows only messages/s, over the first that varies.
-Result<std::string> plot_over(const Setting* x, const ThroughputSession& session,
-                              const std::string& file) {
+Result<std::string> plot_over(const Setting* x, const std::vector<ThroughputRow>& all,
+                              const std::string& note, const std::string& file) {
     std::vector<Section> sections;
-    for (const std::string& table : tables_of(session)) {
-        std::vector<ThroughputRow> rows = measured_rows(session);
-        std::erase_if(rows, [&](const ThroughputRow& row) { return row.cell.table != table; });
+    for (const std::string& table : tables_of(all)) {
+        std::vector<ThroughputRow> rows = all;
+        std::erase_if(rows, [&](const ThroughputRow& row) {
+            return row.cell.table != table || row.measured == 0;
+        });
         if (rows.empty()) continue;
         Section& section = sections.emplace_back();
         if (x == nullptr) {
@@ -222,7 +224,7 @@ Result<std::string> plot_over(const Setting* x, const ThroughputSession& session
         }
     }
     if (sections.empty()) return Error{kNothingToDraw};
-    return gnuplot::script(sections, note_of(session, ""), file);
+    return gnuplot::script(sections, note, file);
 }
 
 // True if the payloads differ, and no line over the throughput has a second point.
@@ -239,18 +241,24 @@ bool is_table_of_payloads(const std::vector<ThroughputRow>& rows, const Section&
 }  // namespace
 
 Result<std::string> plot_by_servers(const ThroughputSession& session, const std::string& file) {
-    return plot_over(kServers, session, file);
+    return plot_by_servers(rows_of(session), note_of(session, ""), file);
+}
+
+Result<std::string> plot_by_servers(const std::vector<ThroughputRow>& rows, const std::string& note,
+                                    const std::string& file) {
+    return plot_over(kServers, rows, note, file);
 }
 
 Result<std::string> plot_of_messages(const ThroughputSession& session, const std::string& file) {
-    return plot_over(nullptr, session, file);
+    return plot_over(nullptr, rows_of(session), note_of(session, ""), file);
 }
 
 Result<std::string> throughput_plot(const ThroughputSession& session, const std::string& file) {
     const std::vector<ThroughputRow> rows = measured_rows(session);
     if (rows.empty()) return Error{kNothingToDraw};
     const Section latencies = latency_over_throughput(rows);
-    if (is_table_of_payloads(rows, latencies)) return plot_over(kPayload, session, file);
+    if (is_table_of_payloads(rows, latencies))
+        return plot_over(kPayload, rows, note_of(session, ""), file);
     return gnuplot::script({latencies}, note_of(session, points_text(rows)), file);
 }
 

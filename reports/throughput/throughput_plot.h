@@ -17,6 +17,9 @@ namespace wavetank {
 Result<std::string> throughput_plot(const ThroughputSession& session, const std::string& file);
 // A section for each table, with the figures of grids_by_servers.
 Result<std::string> plot_by_servers(const ThroughputSession& session, const std::string& file);
+// The same for rows of any origin. `note` is below the figure.
+Result<std::string> plot_by_servers(const std::vector<ThroughputRow>& rows, const std::string& note,
+                                    const std::string& file);
 // Only messages/s: a panel for each table, over the first of payload, number of messages, servers,
 // concurrency and rate that varies in it.
 Result<std::string> plot_of_messages(const ThroughputSession& session, const std::string& file);

@@ -12,9 +12,9 @@
 #include <filesystem>
 
 #include "core/base/text.h"
+#include "reports/results/result_file.h"
 #include "reports/throughput/throughput_table.h"
 #include "tools/throughput/machine.h"
-#include "tools/throughput/result_file.h"
 #include "tools/throughput/runner.h"
 
 namespace wavetank::bench {

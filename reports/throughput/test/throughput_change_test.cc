@@ -52,6 +52,43 @@ TEST(ThroughputChange, EachSideAndSystemHasItsOwnRepeats) {
     EXPECT_NEAR(change.interval.value().high, std::exp(4.30265 * std::log(2) / std::sqrt(3)), 1e-3);
 }
 
+// Both sides draw their values from the same distribution, so each FAIL is a false alarm.
+template <class Draw>
+int alarms_in_5000_tables(std::size_t cells, int seeds, const Draw& draw, double factor = 1) {
+    uint64_t draws = 0;
+    const auto side = [&](double scale) {
+        double sum = 0, squares = 0;
+        for (int i = 0; i < seeds; ++i) {
+            const double value = scale * draw(static_cast<double>(mix(7, ++draws) >> 11) * 0x1p-53);
+            sum += value;
+            squares += value * value;
+        }
+        const double variance = std::max(squares - sum * sum / seeds, 0.0) / (seeds - 1);
+        return Average{sum / seeds, std::sqrt(variance / seeds), static_cast<double>(seeds)};
+    };
+    int alarms = 0;
+    for (int table = 0; table < 5000; ++table) {
+        Comparison comparison{.loss_max = 0, .has_any_distribution = true};
+        while (comparison.changes.size() < cells) {
+            comparison.changes.push_back(
+                {.better = Change::Better::Lower, .before = side(1), .after = side(factor)});
+        }
+        judge_changes(&comparison);
+        alarms += std::ranges::contains(comparison.changes, State::Broken, &Change::state) ? 1 : 0;
+    }
+    return alarms;
+}
+
+TEST(ThroughputChange, FewSeedsGiveFewFalseAlarms) {
+    const auto two_modes = [](double chance) { return (chance < 0.5 ? 100 : 200) + chance; };
+    const auto skewed = [](double chance) { return 1 / (1.001 - chance); };
+    EXPECT_LE(alarms_in_5000_tables(20, 5, two_modes), 10);
+    EXPECT_LE(alarms_in_5000_tables(1, 6, two_modes), 10);
+    EXPECT_LE(alarms_in_5000_tables(1, 20, skewed), 10);
+    const auto narrow = [](double chance) { return 100 + chance; };
+    EXPECT_EQ(alarms_in_5000_tables(1, 6, narrow, 1.1), 5000);
+}
+
 TEST(ThroughputChange, ManyCellsNeedMoreProofForAnAlarm) {
     const auto loss = [](uint32_t cells) {
         return first_change(with_repeats({96, 100, 104}, cells), with_repeats({68, 70, 72}, cells),

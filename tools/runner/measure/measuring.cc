@@ -89,6 +89,22 @@ bool was_ended_by_oracle(const RunRecord& record) {
     return finding->oracle != kTimelineRule && finding->oracle != kProgressRule;
 }
 
+// Its title is "Message count" for the scenario message_count.
+ThroughputCell load_of(const Setup& setup) {
+    const WorkloadSetup& clients = setup.workload;
+    std::string title = setup.name.substr(0, setup.name.find(','));
+    std::ranges::replace(title, '_', ' ');
+    if (!title.empty() && title[0] >= 'a' && title[0] <= 'z')
+        title[0] = static_cast<char>(title[0] - 'a' + 'A');
+    const uint32_t in_flight = clients.clients * clients.lanes + clients.readers;
+    return {.table = title,
+            .servers = setup.servers,
+            .payload_bytes = clients.value_bytes,
+            .concurrency = in_flight,
+            .rate = clients.rate,
+            .messages = clients.operations_max * in_flight};
+}
+
 bool limits_bandwidth(const Setup& setup) {
     const auto limits = [](const auto& each) { return each.quality.bytes_per_second > 0; };
     return setup.network.bytes_per_second > 0 || setup.client_network.bytes_per_second > 0 ||
@@ -120,6 +136,7 @@ std::optional<Error> Measuring::add_cells(const MeasureRequest& request, LoadedS
                                                              : coordinate_of(scenario, dimension));
         }
         cell.file = scenario.file;
+        cell.load = load_of(scenario.setup);
         cell.known = setup.value().known_failures;
         cell.operation_timeout = setup.value().workload.operation_timeout;
         cell.limits = std::exchange(setup.value().measure.limits, {});  // the cell judges them

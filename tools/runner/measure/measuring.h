@@ -49,6 +49,7 @@ class Measuring {
     static Result<Measuring> plan(const MeasureRequest& request);
 
     uint64_t planned() const;
+    const Measured& so_far() const { return measured_; }
     // `progress` gets the verdicts so far. After a signal, the result has the runs that have ended.
     Result<Measured> run(const std::function<void(const VerdictCounts&)>& progress);
 

@@ -11,10 +11,10 @@
 #include "core/base/check.h"
 #include "core/base/text.h"
 #include "core/process/temporary_folder.h"
+#include "reports/results/result_file.h"
 #include "reports/throughput/throughput_plot.h"
 #include "reports/throughput/throughput_table.h"
 #include "tools/throughput/plan.h"
-#include "tools/throughput/result_file.h"
 
 namespace wavetank::bench {
 namespace {
@@ -74,7 +74,7 @@ void check_reports(const ThroughputSession& session) {
     (void)throughput_json(session, changes, "pass");
     (void)throughput_csv(session);
     (void)throughput_text(session);
-    (void)grids_as_markdown(session, grids_by_servers(session));
+    (void)grids_as_markdown(session, grids_by_servers(rows_of(session)));
     (void)plot_of_messages(session, "figure.svg");
     (void)throughput_plot(session, "figure.svg");
     (void)plot_by_servers(session, "figure.svg");

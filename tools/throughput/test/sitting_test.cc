@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "core/process/temporary_folder.h"
-#include "tools/throughput/result_file.h"
+#include "reports/results/result_file.h"
 #include "tools/throughput/test/scripted_system.h"
 
 namespace wavetank::bench {

@@ -14,6 +14,7 @@ inline constexpr TextOption kAnnounce{"announce"};
 inline constexpr TextOption kAs{"as"};
 inline constexpr TextOption kAsClient{"as-client"};
 inline constexpr TextOption kBaseline{"baseline"};
+inline constexpr TextOption kBeside{"beside"};
 inline constexpr TextOption kBuild{"build"};
 inline constexpr FlagOption kByServers{"by-servers"};
 inline constexpr TextOption kCalibration{"calibration"};

@@ -3,7 +3,7 @@ wavetank_layer(NAME tools/wavetank/load
     SOURCES bench_command.cc bench_output.cc bench_settings.cc calibrate_command.cc real_command.cc
             torture_command.cc torture_replay.cc user_data.cc
     DEPS core/base core/config core/process core/server core/service core/storage core/text
-         reports reports/measure reports/throughput
+         reports reports/measure reports/results reports/throughput
          scenarios/language tools/runner/recorded tools/runner sim/record tools/cluster tools/real tools/throughput
          tools/wavetank/base tools/wavetank/simulate
     LIBS fmt::fmt)

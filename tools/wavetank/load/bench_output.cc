@@ -31,7 +31,8 @@ using Text = Result<std::string>;
 
 Text as_svg(const Shown& it) {
     const std::string name = "figure.svg";
-    const Text script = (it.by_servers ? plot_by_servers : plot_of_messages)(it.session, name);
+    const Text script =
+        it.by_servers ? plot_by_servers(it.session, name) : plot_of_messages(it.session, name);
     return script.ok() ? figure_of_script(script.value(), name) : script;
 }
 
@@ -89,13 +90,13 @@ Result<int> report_bench(const Program& program, const ThroughputSession& sessio
     const Verdict verdict = verdict_of_bench(session, changes);
     const std::string losses =
         changes.loss_max ? verdict_word(verdict, false) + "  " + loss_text(changes) : "";
-    Shown shown{
-        session,
-        changes,
-        output.by_servers,
-        output.by_servers ? grids_by_servers(session) : grids_of(session, changes.rows.empty()),
-        text_columns(program),
-        verdict};
+    Shown shown{session,
+                changes,
+                output.by_servers,
+                output.by_servers ? grids_by_servers(rows_of(session))
+                                  : grids_of(session, changes.rows.empty()),
+                text_columns(program),
+                verdict};
     if (!changes.rows.empty()) shown.grids.push_back(change_grid(changes));
     if (output.json != nullptr) *output.json = as_json(shown);
     const Text text = kFormats.at(output.format)(shown);

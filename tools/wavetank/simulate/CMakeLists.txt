@@ -8,7 +8,7 @@ wavetank_layer(NAME tools/wavetank/simulate
             progress_line.cc reach_of_file.cc replay_command.cc report_files.cc run_command.cc run_request.cc run_session.cc
             runner_options.cc selection_options.cc shrink_command.cc
             ${CMAKE_CURRENT_BINARY_DIR}/system_templates.cc
-    DEPS core/base core/config core/process core/text reports reports/export reports/measure reports/page
+    DEPS core/base core/config core/process core/text reports reports/export reports/measure reports/page reports/results
          scenarios/generate tools/runner/hunt scenarios/language tools/runner/measure tools/runner/recorded
          tools/runner/shrink tools/runner sim/check/linearizability sim/histories sim/hosting sim/record
          tools/wavetank/base

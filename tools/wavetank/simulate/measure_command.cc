@@ -11,7 +11,9 @@
 #include "reports/measure/measured_change.h"
 #include "reports/measure/measured_data.h"
 #include "reports/measure/measured_plot.h"
+#include "reports/measure/measured_rows.h"
 #include "reports/measure/measured_tables.h"
+#include "reports/results/result_file.h"
 #include "tools/runner/executable/executable_trial.h"
 #include "tools/runner/executable/saved_executable.h"
 #include "tools/runner/executable/system_file.h"
@@ -73,6 +75,12 @@ Result<Output> read_output(const Arguments& given) {
     if (option::kKind.text(given) == "curve") output.kind = PlotKind::Curve;
     if (option::kKind.in(given) && (output.kind == PlotKind::Fitting || !option::kPlot.in(given))) {
         return Error{"--kind is cumulative or curve, and needs --plot"};
+    }
+    const auto render = output.format->render;
+    if (option::kBeside.in(given) && (render == measured_csv || render == measured_json)) {
+        return Error{
+            "CSV and JSON have only the simulated figures, so leave out --beside; `bench show` "
+            "prints the real ones"};
     }
     if (auto error = read_ci_reports(given, &output.reports)) return *error;
     if (!option::kPlot.in(given)) return output;
@@ -270,7 +278,8 @@ Result<std::string> json_of_build(const std::string& program, const Arguments& g
     Arguments passed = given;
     for (const char* own :
          {option::kBaseline.name, option::kLossMax.name, option::kFormat.name, option::kPlot.name,
-          option::kKind.name, option::kJson.name, option::kJunit.name, option::kJunitFlavor.name})
+          option::kKind.name, option::kByServers.name, option::kBeside.name, option::kJson.name,
+          option::kJunit.name, option::kJunitFlavor.name})
         passed.options.erase(own);
     std::vector<std::string> words = {program, "measure", "--json=-"};
     for (const auto& [name, values] : passed.options) {
@@ -324,6 +333,20 @@ Result<StoredTable> read_baseline(const Program& program, const Arguments& given
     return table;
 }
 
+// The results of `bench` that --beside names.
+Result<std::optional<NamedThroughput>> read_real(const Arguments& given, const Measured& planned) {
+    if (!option::kBeside.in(given)) return std::optional<NamedThroughput>();
+    const std::string file = option::kBeside.text(given);
+    Result<ThroughputSession> session = bench::read_result_file(file);
+    if (!session.ok()) return Error{"--beside: " + session.error().message};
+    if (has_a_load_of(session.value(), planned))
+        return std::optional(NamedThroughput{file, std::move(session.value())});
+    return Error{printable(fmt::format(
+        "--beside: '{}' has no cell with the servers, messages, payload, concurrency and rate of a "
+        "simulated one. `bench cluster --by-servers` measures those of `measure --by-servers`",
+        file))};
+}
+
 // Returns the exit code.
 int report(const Program& program, const Measured& measured, const Output& output,
            Session session) {
@@ -375,6 +398,8 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
         program.err << measuring.error().message << "\n";
         return kExitUsage;
     }
+    const auto real = read_real(arguments, measuring.value().so_far());
+    if (!real.ok()) return real.error();
     const auto before =
         read_baseline(program, arguments, baseline.value(), request.value(), runner);
     if (!before.ok()) return before.error();
@@ -383,6 +408,8 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
         measure_with_progress(program, arguments, request.value(), measuring.value());
     if (!measured.ok()) return measured.error();
     measured.value().in_detail = option::kDetails.in(arguments);
+    measured.value().by_servers = option::kByServers.in(arguments);
+    measured.value().real = real.value();
     if (const BaselineOptions& old = baseline.value(); !old.path.empty())
         measured.value().comparison =
             changes_since(before.value(), old.path, measured.value(), old.loss_max);
@@ -394,9 +421,23 @@ Result<int> measure_and_report(const Program& program, const Arguments& argument
     return code;
 }
 
+// Adds what --by-servers stands for, as far as the user has not chosen it.
+void add_defaults_by_servers(Arguments* arguments) {
+    if (arguments->words.empty()) arguments->words = {"message_count", "payload_size"};
+    const auto chooses_servers = [&](const ListOption& option) {
+        return std::ranges::any_of(option.all(*arguments), [](const std::string& each) {
+            return (":" + each.substr(0, each.find('=')) + ":").contains(":servers:");
+        });
+    };
+    if (!chooses_servers(option::kVary) && !chooses_servers(option::kSet))
+        arguments->options[option::kVary.name].emplace_back("servers=3,5,7,13");
+    arguments->options[option::kFigure.name] = {"throughput"};
+}
+
 // The first runner is that of our core, so it must not see --system.
 Result<int> run_with_core(const Program& program, const Arguments& given) {
     Arguments arguments = given;
+    if (option::kByServers.in(given)) add_defaults_by_servers(&arguments);
     if (auto system = arguments.options.extract(option::kSystems.name)) {
         arguments.options[kLibraries.name] = system.mapped();
     }
@@ -428,6 +469,7 @@ three_regions and figure_16 for this (docs/measure.md).
 examples:
   wavetank measure failover --vary servers=3,5,9 --plot failover.svg
   wavetank measure throughput --vary network.latency=1ms,10ms --set servers=5
+  wavetank measure --by-servers
 )"),
     row::more(),
     row::like(kExecutableOptions),
@@ -435,6 +477,12 @@ examples:
     row::option(option::kLossMax, "PERCENT",
                 "with --baseline: FAIL if a figure is worse by more than this, and UNKNOWN if the "
                 "seeds cannot tell"),
+    row::option(option::kByServers, "",
+                "show the throughput with a column for 3, 5, 7 and 13 servers, as `bench` does; "
+                "without a SCENARIO, in the message-count table and the payload table"),
+    row::option(option::kBeside, "FILE",
+                "with --by-servers: also show the real figures of the same loads, from this result "
+                "file of `bench cluster`"),
     row::option(option::kFormat, "NAME", "text (default), markdown, csv or json"),
     row::option(option::kSeed, "N", "only this seed"),
     row::option(option::kVariant, "NAME", "only this variant of the file; may be repeated"),
@@ -481,6 +529,10 @@ exit code: 0 all runs passed and all limits hold, 1 a run or a limit failed, 2
 unknown, 64 wrong usage or file, 74 a file could not be written, 130 Ctrl-C
 )"),
     row::conflict(option::kSeed, option::kSeeds),
+    row::conflict(option::kByServers, option::kDetails),
+    row::conflict(option::kByServers, option::kFigure),
+    row::conflict(option::kByServers, option::kKind),
+    row::needs(option::kBeside, option::kByServers),
     row::needs(option::kLossMax, option::kBaseline),
 };
 

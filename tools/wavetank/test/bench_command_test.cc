@@ -7,7 +7,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "tools/throughput/result_file.h"
+#include "reports/results/result_file.h"
 #include "tools/wavetank/load/commands.h"
 
 namespace wavetank {

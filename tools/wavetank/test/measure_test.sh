@@ -137,6 +137,31 @@ other_servers() {
     ends 0 "${runs[@]}" --baseline "$program" --loss-max 0
 }
 
+by_servers() {
+    ends 0 measure --by-servers --seeds 1..2
+    says '^Message count$'
+    says '^Payload size$'
+    says '^ +messages +in flight +3 servers +5 servers +7 servers +13 servers$'
+    says '^ +2,048 +64( +[0-9]{2},[0-9]{3}){4}$'
+    says '^ +1,000 +640 +1( +[0-9]{3}){4}$'
+
+    local few=(message_count --by-servers --vary "servers=1,3" --seeds 1..2)
+    ends 0 bench cluster --by-servers --servers 3 --messages 100 --payload 4 --repeats 1 --concurrency 1,64 \
+        --results real.sqlite
+    ends 0 measure "${few[@]}" --beside real.sqlite --plot both.svg
+    says '^ +100 +1 +simulated( +[0-9,.]+){2}$'
+    says '^ +100 +1 +real +[0-9,.]+$'
+    says '^ +100 +64 +real +[0-9,.]+$'
+    says '^Real: real.sqlite, measured '
+    grep -q 'real, 4 B, 100 messages, 1 in flight' both.svg || fail 'the plot lacks the real figures'
+    ends 0 measure "${few[@]}" --system "$library" --variant '100 messages, 1 in flight' --format markdown
+    says '^\| student \| [0-9]'
+    ends 64 measure payload_size --by-servers --beside real.sqlite
+    says 'has no cell with the servers'
+    ends 64 measure "${few[@]}" --beside real.sqlite --format csv
+    ends 64 measure "${few[@]}" --beside missing.sqlite
+}
+
 simulated() {
     local grid=(failover --vary "servers=3,5" --vary "options.election_timeout_max=200ms,1s" --seeds 1..20)
     ends 0 measure "${grid[@]}" --jobs 1 --format json

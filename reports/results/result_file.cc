@@ -1,5 +1,5 @@
 // The schema of the file, and the functions that write and read its rows.
-#include "tools/throughput/result_file.h"
+#include "reports/results/result_file.h"
 
 #include <fmt/format.h>
 

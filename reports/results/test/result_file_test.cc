@@ -1,5 +1,5 @@
 // The results are the same after writing and reading. Other files are refused.
-#include "tools/throughput/result_file.h"
+#include "reports/results/result_file.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
