@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import subprocess
 import sys
 from collections.abc import Mapping
@@ -9,7 +10,7 @@ from collections.abc import Mapping
 from . import older
 from .sections import ratio_text, table
 
-FIRST_VERDICT = "== the rest of the program is built now"
+AFTER_FIRST_VERDICT = re.compile("== (building )?the rest of the program")
 
 
 def seconds_of_children(process: int) -> float:
@@ -31,7 +32,7 @@ def seconds_of(script: str, folder: pathlib.Path) -> dict[str, float]:
                           errors="replace", stdout=sys.stderr, stderr=subprocess.PIPE) as process:
         for line in process.stderr or []:
             sys.stderr.write(line)
-            if line.startswith(FIRST_VERDICT):
+            if AFTER_FIRST_VERDICT.match(line):
                 seconds["until the first verdict"] = seconds_of_children(process.pid)
         _, status, used = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)

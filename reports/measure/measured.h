@@ -22,6 +22,7 @@ struct MeasuredCell {
     std::string file;
     // What `bench` calls this cluster and its clients. The title is the scenario's.
     ThroughputCell load;
+    bool only_puts_at_once = false;  // as the clients of `bench` do by default
     StepFigures of_steps;
     std::vector<std::string> limits;  // parse_figure_limit accepts them
     std::vector<KnownFailure> known;

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <tuple>
 
 namespace wavetank {
 namespace measure_rows {
@@ -21,7 +22,8 @@ bool is_same_load(ThroughputCell real, const ThroughputCell& simulated) {
     return real == simulated;
 }
 
-std::vector<ThroughputRow> real_rows(const ThroughputSession& real, const ThroughputCell& load) {
+std::vector<ThroughputRow> real_rows(const ThroughputSession& real, const ThroughputCell& load,
+                                     bool names_system = false) {
     std::vector<ThroughputRow> rows = rows_of(real);
     std::erase_if(rows, [&](const ThroughputRow& row) {
         return row.system == kSimulatedSystem || !is_same_load(row.cell, load);
@@ -31,13 +33,30 @@ std::vector<ThroughputRow> real_rows(const ThroughputSession& real, const Throug
     if (std::ranges::any_of(rows, is_own)) std::erase_if(rows, std::not_fn(is_own));
     for (ThroughputRow& row : rows) {
         row.cell.table = load.table;
-        row.system = systems_of(real).size() > 1 ? "real " + row.system : "real";
+        row.system = names_system || systems_of(real).size() > 1 ? row.system + ", real" : "real";
     }
     return rows;
 }
 
+// Without the cells that have no run. Variants whose settings the user has replaced are there once.
+std::vector<MeasuredCell> shown_cells(const Measured& measured) {
+    const auto variant = std::ranges::find(measured.dimensions, "variant");
+    std::set<std::tuple<ThroughputCell, std::vector<std::string>, uint64_t>> seen;
+    std::vector<MeasuredCell> cells = measured.cells;
+    std::erase_if(cells, [&](const MeasuredCell& cell) {
+        std::vector<std::string> others = cell.coordinates;
+        if (variant != measured.dimensions.end())
+            others.erase(others.begin() + (variant - measured.dimensions.begin()));
+        const auto values = cell.values.find("throughput");
+        const uint64_t mean = values == cell.values.end() ? 0 : values->second.mean();
+        return cell.runs() == 0 || !seen.emplace(cell.load, others, mean).second;
+    });
+    return cells;
+}
+
 // Those that tell no two cells with the same load apart, because the load says all about them.
-std::vector<std::size_t> dimensions_of_load(const Measured& measured) {
+std::vector<std::size_t> dimensions_of_load(const Measured& measured,
+                                            const std::vector<MeasuredCell>& cells) {
     std::vector<std::size_t> dimensions;
     for (std::size_t i = 0; i < measured.dimensions.size(); ++i) {
         std::map<ThroughputCell, std::string> values;
@@ -45,7 +64,7 @@ std::vector<std::size_t> dimensions_of_load(const Measured& measured) {
             return values.try_emplace(cell.load, cell.coordinates[i]).first->second ==
                    cell.coordinates[i];
         };
-        if (std::ranges::all_of(measured.cells, is_implied)) dimensions.push_back(i);
+        if (std::ranges::all_of(cells, is_implied)) dimensions.push_back(i);
     }
     return dimensions;
 }
@@ -74,14 +93,16 @@ ThroughputRow row_of(const MeasuredCell& cell, std::string system) {
 
 std::vector<ThroughputRow> rows_of(const Measured& measured) {
     using namespace measure_rows;
-    const std::vector<std::size_t> left_out = dimensions_of_load(measured);
+    const std::vector<MeasuredCell> cells = shown_cells(measured);
+    const std::vector<std::size_t> left_out = dimensions_of_load(measured, cells);
     std::vector<ThroughputRow> rows;
     std::set<ThroughputCell> loads;
-    for (const MeasuredCell& cell : measured.cells) {
+    for (const MeasuredCell& cell : cells) {
         const std::string name = name_of(measured, cell, left_out);
-        rows.push_back(row_of(cell, name.empty() ? kSimulatedSystem : name));
+        const std::string ending = measured.real ? std::string(", ") + kSimulatedSystem : "";
+        rows.push_back(row_of(cell, name.empty() ? kSimulatedSystem : name + ending));
         if (measured.real && loads.insert(cell.load).second)
-            rows.append_range(real_rows(measured.real->session, cell.load));
+            rows.append_range(real_rows(measured.real->session, cell.load, !name.empty()));
     }
     return rows;
 }
@@ -96,6 +117,13 @@ std::vector<std::string> notes_on_rows(const Measured& measured) {
     std::vector<std::string> notes = {"Each simulated value is the median over the seeds."};
     if (!measured.real) return notes;
     const auto& [name, real] = *measured.real;
+    const bool has_reads = !condition_of(real, "reads").empty();
+    if (has_reads || !std::ranges::all_of(measured.cells, &MeasuredCell::only_puts_at_once)) {
+        notes.push_back(fmt::format(
+            "Warning: the loads may differ. The real clients {} without a pause. Compare that with "
+            "`mix` and `think` of the simulated ones.",
+            has_reads ? "get and put" : "only put,"));
+    }
     std::string conditions = fmt::format("Real: {}, measured {}", name, real.started);
     for (const auto& [what, text] : conditions_of(real))
         conditions += fmt::format("; {}: {}", what, text);

@@ -78,9 +78,9 @@ void judge(Change* change, const Comparison& comparison, double alarm_risk) {
     const Change::Interval wide = interval_of(before, after, ratio, alarm_risk);
     if (wide.high < least || wide.low > most) {
         const double limit = wide.high < least ? least : most;
-        if (!comparison.has_any_distribution ||
-            differs_in_permutations(before, limit, after, alarm_risk))
-            change->state = State::Broken;
+        change->is_too_few = comparison.has_any_distribution &&
+                             !differs_in_permutations(before, limit, after, alarm_risk);
+        if (!change->is_too_few) change->state = State::Broken;
     }
     if (!change->doubt.empty()) return;
     const Change::Interval usual = interval_of(before, after, ratio, kRiskOfEachEnd);
@@ -111,6 +111,9 @@ std::string name_in(const Comparison& comparison, const Change& change) {
 
 std::string message_of(const Change& change) {
     if (change.state == State::Open && !change.doubt.empty()) return change.doubt;
+    if (change.is_too_few)
+        return "these seeds show a loss above the limit, but so few can do that by chance; run 12 "
+               "or more on each side";
     if (change.state == State::Open)
         return "the loss may be above the limit; more seeds or repeats would tell";
     return fmt::format("{:.3f} times the baseline ({})", change.ratio.value(),

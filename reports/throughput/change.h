@@ -48,6 +48,7 @@ struct Change {
     std::optional<double> ratio = {};  // after / before
     std::optional<Interval> interval = {};
     Requirement::State state = Requirement::State::Open;
+    bool is_too_few = false;  // the loss looks clear, but the permutation test does not agree
 };
 
 struct Comparison {

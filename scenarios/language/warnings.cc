@@ -100,8 +100,8 @@ void warn_of_round_trips(const std::vector<PossibleLeader>& leaders,
             ? "no server can"
             : fmt::format("server{} {} cannot", slow.size() == 1 ? "" : "s", list_of(slow, "and"));
     warnings->push_back(fmt::format(
-        "{} stay leader: the round trip to a majority takes {}, and a leader steps down if it has "
-        "no answer within election_timeout_min, which is {}",
+        "{} stay leader unless its timeouts grow: the round trip to a majority takes {}, and a "
+        "leader steps down if it has no answer within election_timeout_min, which is {}",
         who, rounded(fastest->heartbeat), to_string(fastest->options.election_timeout_min)));
 }
 

@@ -105,6 +105,12 @@ ThroughputCell load_of(const Setup& setup) {
             .messages = clients.operations_max * in_flight};
 }
 
+bool only_puts_at_once(const WorkloadSetup& clients) {
+    const OperationMix& mix = clients.mix;
+    const bool thinks = clients.rate == 0 && clients.think.base + clients.think.spread > Duration{};
+    return !thinks && clients.readers + mix.get + mix.append + mix.cas + mix.erase == 0;
+}
+
 bool limits_bandwidth(const Setup& setup) {
     const auto limits = [](const auto& each) { return each.quality.bytes_per_second > 0; };
     return setup.network.bytes_per_second > 0 || setup.client_network.bytes_per_second > 0 ||
@@ -137,6 +143,7 @@ std::optional<Error> Measuring::add_cells(const MeasureRequest& request, LoadedS
         }
         cell.file = scenario.file;
         cell.load = load_of(scenario.setup);
+        cell.only_puts_at_once = only_puts_at_once(scenario.setup.workload);
         cell.known = setup.value().known_failures;
         cell.operation_timeout = setup.value().workload.operation_timeout;
         cell.limits = std::exchange(setup.value().measure.limits, {});  // the cell judges them

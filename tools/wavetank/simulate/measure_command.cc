@@ -341,10 +341,13 @@ Result<std::optional<NamedThroughput>> read_real(const Arguments& given, const M
     if (!session.ok()) return Error{"--beside: " + session.error().message};
     if (has_a_load_of(session.value(), planned))
         return std::optional(NamedThroughput{file, std::move(session.value())});
+    const ThroughputCell& load = planned.cells.front().load;
     return Error{printable(fmt::format(
-        "--beside: '{}' has no cell with the servers, messages, payload, concurrency and rate of a "
-        "simulated one. `bench cluster --by-servers` measures those of `measure --by-servers`",
-        file))};
+        "--beside: '{}' has none of the simulated loads. This measures the first one: bench "
+        "cluster --servers {} --payload {} --concurrency {}{}{}",
+        file, load.servers, load.payload_bytes, load.concurrency,
+        load.messages > 0 ? fmt::format(" --messages {}", load.messages) : "",
+        load.rate > 0 ? fmt::format(" --rate {}", load.rate) : ""))};
 }
 
 // Returns the exit code.
@@ -449,6 +452,7 @@ Result<int> run_with_core(const Program& program, const Arguments& given) {
 
 constexpr CommandRow kMeasureRunsRows[] = {
     row::text(R"(usage: wavetank measure SCENARIO... [OPTIONS]
+       wavetank measure --by-servers    (throughput of 3, 5, 7 and 13 servers)
 
 Runs scenarios in the simulator with many seeds, and prints figures such as
 throughput, latency and failover time. Every run is checked. The same command
@@ -469,7 +473,6 @@ three_regions and figure_16 for this (docs/measure.md).
 examples:
   wavetank measure failover --vary servers=3,5,9 --plot failover.svg
   wavetank measure throughput --vary network.latency=1ms,10ms --set servers=5
-  wavetank measure --by-servers
 )"),
     row::more(),
     row::like(kExecutableOptions),

@@ -145,7 +145,7 @@ by_servers() {
     says '^ +2,048 +64( +[0-9]{2},[0-9]{3}){4}$'
     says '^ +1,000 +640 +1( +[0-9]{3}){4}$'
 
-    local few=(message_count --by-servers --vary "servers=1,3" --seeds 1..2)
+    local few=(message_count --by-servers --vary "servers=3,5" --seeds 1..2)
     ends 0 bench cluster --by-servers --servers 3 --messages 100 --payload 4 --repeats 1 --concurrency 1,64 \
         --results real.sqlite
     ends 0 measure "${few[@]}" --beside real.sqlite --plot both.svg
@@ -154,10 +154,22 @@ by_servers() {
     says '^ +100 +64 +real +[0-9,.]+$'
     says '^Real: real.sqlite, measured '
     grep -q 'real, 4 B, 100 messages, 1 in flight' both.svg || fail 'the plot lacks the real figures'
+    ! grep -q 'the loads may differ' out || fail 'the loads are the same'
+    ends 0 measure "${few[@]}" --beside real.sqlite --set clients.think=1ms --variant '100 messages, 1 in flight'
+    says 'the loads may differ'
+    ends 0 measure payload_size --by-servers --set servers=3 --seed 1 --vary clients.value_bytes=64,4096 \
+        --set clients.operations_max=3
+    [[ $(grep -Ec '^ +(3|192) +(64|4,096) +(1|64) +[0-9,]+$' out) == 4 ]] || fail 'each load must be there once'
     ends 0 measure "${few[@]}" --system "$library" --variant '100 messages, 1 in flight' --format markdown
     says '^\| student \| [0-9]'
+    local slower=(message_count --by-servers --set servers=3 --variant '100 messages, 1 in flight')
+    ends 0 measure "${slower[@]}" --json twelve.json
+    ends 0 measure "${slower[@]}" --json five.json --seeds 1..5
+    ends 1 measure "${slower[@]}" --set disk.write=3ms --baseline twelve.json --loss-max 5
+    ends 2 measure "${slower[@]}" --set disk.write=3ms --baseline five.json --loss-max 5 --seeds 1..5
+    says 'so few can do that by chance'
     ends 64 measure payload_size --by-servers --beside real.sqlite
-    says 'has no cell with the servers'
+    says 'bench cluster --servers 3 --payload 4 --concurrency 1 --messages 1000$'
     ends 64 measure "${few[@]}" --beside real.sqlite --format csv
     ends 64 measure "${few[@]}" --beside missing.sqlite
 }

@@ -117,6 +117,7 @@ interrupted() {
     for lines in 1 2 3; do
         rm -f small.textproto
         interrupt_after "$lines" shrink failures --to small.textproto --duration 1h -j1
+        ! grep -Eq 'seeds: ([0-9]{4}|[2-9][0-9]{2})' small.textproto || fail 'the file has too many seeds'
         ends 1 run small.textproto
     done
     # Without time to try other seeds, the file asks for none.
