@@ -314,14 +314,13 @@ TEST(Liveness, NoLeaderIsReported) {
     EXPECT_LT(record.ended, Instant{} + seconds(7));
 }
 
-// With more time, some candidates win there, but each leader is deposed before it commits.
+// The timeouts cannot grow that far.
 TEST(Liveness, WithoutABoundATooSlowNetworkFailsAsStuck) {
     wavetank::Setup setup = calm_setup();
-    setup.network.latency = {.kind = LatencyKind::Constant, .base = milliseconds(400)};
+    setup.network.latency = {.kind = LatencyKind::Constant, .base = seconds(4)};
     const RunRecord record = run_simulation(setup, 1);
     EXPECT_EQ(record.verdict(), Verdict::Fail);
-    EXPECT_TRUE(has_finding(record, "liveness", "answered no client operation"))
-        << what_was_found(record);
+    EXPECT_TRUE(has_finding(record, "liveness", "no leader")) << what_was_found(record);
     EXPECT_GT(record.ended, Instant{} + seconds(60));
 }
 
