@@ -168,6 +168,8 @@ by_servers() {
     ends 1 measure "${slower[@]}" --set disk.write=3ms --baseline twelve.json --loss-max 5
     ends 2 measure "${slower[@]}" --set disk.write=3ms --baseline five.json --loss-max 5 --seeds 1..5
     says 'so few can do that by chance'
+    ends 0 measure message_count --seed 1 --set clients.think=1ms --variant '100 messages, 1 in flight' \
+        --limit 'measured_time.min > 250ms'
     ends 64 measure payload_size --by-servers --beside real.sqlite
     says 'bench cluster --servers 3 --payload 4 --concurrency 1 --messages 1000$'
     ends 64 measure "${few[@]}" --beside real.sqlite --format csv
